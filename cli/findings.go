@@ -54,7 +54,7 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 func (f *testFlags) canRestore(arguments string) bool {
 	words, err := unquoteWords(arguments)
 	texts := []string{f.Migrate, f.Setup, f.Check, f.Once}
-	given := slices.Concat(texts, f.Requests, f.Real, f.LockKeys, f.DataKeys, f.Command)
+	given := slices.Concat(texts, f.Requests, f.Real, f.LockKeys, f.DataKeys, f.SerialIgnore, f.Command)
 	return err == nil && !slices.ContainsFunc(given, func(word string) bool { return word != "" && !slices.Contains(words, word) })
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
@@ -54,12 +55,20 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.Setup, "setup", "", "shell command that resets the data before each run")
 	fl.StringVar(&f.Check, "check", "", "shell command that exits with 0 if the invariant holds after a run")
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
+	fl.BoolVar(&f.Serial, "serial", false,
+		"require that no effect happens more often, and no update is lost, than with one worker at a time")
+	fl.StringArrayVar(&f.SerialIgnore, "serial-ignore", nil,
+		"regular expression for the keys, tables, files, lines and calls that may differ from that (repeatable)")
+	fl.BoolVar(&f.Outbound, "outbound", false, "answer HTTP, HTTPS and SMTP to any host inside the simulation")
+	fl.StringVar(&f.Stubs, "stubs", "",
+		"file of WireMock mappings with those answers; implies --outbound (default: 200 and {})")
 	fl.DurationVar(&f.For, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
 	fl.BoolVar(&f.Postgres, "postgres", false,
 		"start PostgreSQL with a virtual clock, at $DATABASE_URL and at port 5432 of any host")
 	fl.StringVar(&f.Migrate, "migrate", "",
 		"shell command that creates the schema and the data from which each run starts; implies --postgres")
-	fl.StringArrayVar(&f.Real, "real", nil, "URL of a test server that the programs may reach: postgres://, mysql:// or http:// (repeatable)")
+	fl.StringArrayVar(&f.Real, "real", nil,
+		"URL of a test server that the programs may reach: postgres://, mysql:// or http(s):// (repeatable)")
 	fl.BoolVar(&f.CloneDatabases, "clone-databases", false,
 		"run on all cores, each with a temporary copy of the PostgreSQL database of --real")
 	fl.StringArrayVar(&f.Redis, "redis", nil, "address at which to simulate a further Redis server: host:port or a redis:// URL (repeatable)")
@@ -94,7 +103,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	f.addProgramFlags(cmd)
 	f.outputs.flags(cmd)
 	f.runner.add(cmd)
-	annotateFlags(cmd, inputFile, "config", "baseline")
+	annotateFlags(cmd, inputFile, "config", "baseline", "stubs")
 	annotateFlags(cmd, redacted, "real", "migrate", "setup", "check", "request", "redis")
 }
 
@@ -127,7 +136,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(
-		notEmpty(cmd, "migrate", "setup", "check", "once", "real", "redis"),
+		notEmpty(cmd, "migrate", "setup", "check", "once", "real", "redis", "stubs"),
 		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id", "procfile", "scale"),
 		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.FailOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
 		return err
@@ -154,10 +163,33 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 	if _, err := regexp.Compile(f.Once); err != nil {
 		return usage(tryTest, "--once: %v", err)
 	}
-	if err := f.parseServers(); err != nil {
+	for _, pattern := range f.SerialIgnore {
+		if _, err := regexp.Compile(pattern); err != nil {
+			return usage(tryTest, "--serial-ignore: %v", err)
+		}
+	}
+	if err := cmp.Or(f.parseServers(), f.checkStubs()); err != nil {
 		return err
 	}
-	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.Baseline, f.Procfile}, f.Command...)...)
+	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.Baseline, f.Procfile, f.Stubs}, f.Command...)...)
+}
+
+// checkStubs makes sure that the stubs are valid, and forward only to servers that the user has named.
+func (f *testFlags) checkStubs() error {
+	stubs, err := outbound.ReadStubs(f.Stubs)
+	if err != nil {
+		return usage(tryTest, "--stubs %v", err)
+	}
+	for _, address := range stubs.Mocks() {
+		isNamed := slices.ContainsFunc(f.Real, func(url string) bool {
+			server, err := backend.Parse(url)
+			return err == nil && server.Protocol == wire.HTTP && server.Is(address)
+		})
+		if !isNamed {
+			return usage(tryTest, "--stubs %s forwards to %s: name that server with --real too", f.Stubs, address)
+		}
+	}
+	return nil
 }
 
 // adviseOnProgram returns what to do about a program that cannot be executed, or "".
@@ -214,6 +246,7 @@ func (f *testFlags) search() (search.Search, error) {
 		Options: f.Options, Commands: len(f.Requests),
 		Deployment: deployment.Deployment{
 			Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses, Postgres: f.Postgres,
+			Outbound: f.Outbound,
 		},
 		Replay: func(p *plan.Plan) string { return importPaths() + f.replay(p) },
 	}

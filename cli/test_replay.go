@@ -20,11 +20,16 @@ func (f *testFlags) replay(only *plan.Plan) string {
 			words = append(words, "--"+flag, quoted)
 		}
 	}
+	enable := func(flag string, given bool) {
+		if given {
+			words = append(words, "--"+flag)
+		}
+	}
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
 	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers && len(f.Programs) == 0)
-	if f.Postgres && f.Migrate == "" {
-		words = append(words, "--postgres")
-	}
+	enable("postgres", f.Postgres && f.Migrate == "")
+	enable("outbound", f.Outbound && f.Stubs == "")
+	add("stubs", runs.Quote(f.Stubs), f.Stubs != "")
 	add("migrate", hide(f.Migrate), f.Migrate != "")
 	add("setup", hide(f.Setup), f.Setup != "")
 	for _, command := range f.Requests {
@@ -32,6 +37,10 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	}
 	add("check", hide(f.Check), f.Check != "")
 	add("once", quoteWithout(f.Once, secrets.FindKnown(f.Once), secrets), f.Once != "") // "password: .*" has none
+	enable("serial", f.Serial)
+	for _, pattern := range f.SerialIgnore {
+		add("serial-ignore", quoteWithout(pattern, secrets.FindKnown(pattern), secrets), true)
+	}
 	add("for", runs.Quote(f.For.String()), f.For != 0)
 	for _, url := range f.Real {
 		add("real", hide(url), true)
@@ -49,15 +58,11 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	add("server", runs.Quote(f.Server), f.Server != "")
 	add("seed", strconv.FormatUint(f.Seed, 10), f.Seed != options.DefaultSeed)
 	add("fail-on", "limit", f.Fenced)
-	if f.Limits {
-		words = append(words, "--show-limits")
-	}
+	enable("show-limits", f.Limits)
 	if only != nil {
 		add("plan", runs.Quote(only.String()), true)
 	} else { // these only choose plans
-		if f.Quick {
-			words = append(words, "--quick")
-		}
+		enable("quick", f.Quick)
 		add("orders", strconv.Itoa(max(f.Orders, 0)), f.Orders != options.DefaultOrders)
 		add("faults", strconv.Itoa(f.Faults), f.Faults > options.DefaultFaults)
 		add("grace", runs.Quote(f.Grace.String()), f.Grace != 0)

@@ -66,28 +66,33 @@ func (g *Gate) coverage() string {
 	if c.Orders != nil {
 		parts = append(parts, orderCoverage(c.Orders))
 	}
+	if len(c.Compared) > 0 {
+		parts = append(parts, "compared with one worker at a time: "+listBriefly(c.Compared))
+	}
 	if c.Quick {
 		parts[0] = "a quick search with " + parts[0]
 	}
 	return strings.Join(parts, "; ")
 }
 
+// listBriefly lists the first few names, and counts the others.
+func listBriefly(names []string) string {
+	const maxNames = 6
+	if len(names) > maxNames {
+		return fmt.Sprintf("%s and %d more", clip(strings.Join(names[:maxNames], ", ")), len(names)-maxNames)
+	}
+	return clip(strings.Join(names, ", "))
+}
+
 // lockKeys returns which keys of an application were taken for locks, or "".
 func (g *Gate) lockKeys() string {
-	const maxKeys = 6
-	list := func(keys []string) string {
-		if len(keys) > maxKeys {
-			return fmt.Sprintf("%s and %d more", clip(strings.Join(keys[:maxKeys], ", ")), len(keys)-maxKeys)
-		}
-		return clip(strings.Join(keys, ", "))
-	}
 	switch c := g.report().Coverage(); {
 	case c == nil:
 		return ""
 	case len(c.OtherKeys) == 0:
-		return keyRoles.Replace(list(c.Locks))
+		return keyRoles.Replace(listBriefly(c.Locks))
 	default:
-		return keyRoles.Replace(cmp.Or(list(c.Locks), "none") + "; not taken for locks: " + list(c.OtherKeys))
+		return keyRoles.Replace(cmp.Or(listBriefly(c.Locks), "none") + "; not taken for locks: " + listBriefly(c.OtherKeys))
 	}
 }
 

@@ -43,9 +43,24 @@ func severityLabel(s checks.Severity) string { return strings.ToUpper(Printable(
 // defect prints a defect in full: what happened, the fix, and last the names that scripts and baselines use.
 func (p *page) defect(d judge.Defect) {
 	p.heading(severityLabel(d.Severity), d.Title)
+	p.evidence(d, "  Invariant: ")
+	names := violationNames(d)
+	if d.Check != judge.InvariantCheck { // an application has no scenarios
+		names += " in " + scenarioList(d)
+	}
+	p.addWrapped("  VIOLATION ", clip(names))
+}
+
+// suspicion prints a defect that only a comparison with serial runs shows.
+func (p *page) suspicion(d judge.Defect) {
+	p.coloredHeading("SUSPECT", yellow, d.Title)
+	p.evidence(d, "  Differs: ")
+}
+
+// evidence prints what follows the title of a defect. The label precedes the message of an application's invariant.
+func (p *page) evidence(d judge.Defect, label string) {
 	p.frames(lineLabel(d), shownCalls(d.Violation))
 	p.addWrapped("  ", upper(clip(sentence(d.Violation))))
-	label := "  Invariant: "
 	for l := range strings.Lines(clip(d.Message)) {
 		p.add(label + Printable(strings.TrimSuffix(l, "\n")))
 		label = strings.Repeat(" ", len(label))
@@ -67,17 +82,14 @@ func (p *page) defect(d judge.Defect) {
 	if d.Timeline != "" {
 		p.add("  Report: " + Printable(clip(d.Timeline)))
 	}
-	names := violationNames(d)
-	if d.Check != judge.InvariantCheck { // an application has no scenarios
-		names += " in " + scenarioList(d)
-	}
-	p.addWrapped("  VIOLATION ", clip(names))
 }
 
 // heading prints the first line of a defect.
-func (p *page) heading(label, title string) {
+func (p *page) heading(label, title string) { p.coloredHeading(label, red, title) }
+
+func (p *page) coloredHeading(label, color, title string) {
 	lines := wrapBehind(label+"  ", clip(cmp.Or(title, "untitled")), p.width)
-	lines[0] = p.paint(bold+";"+red, label) + strings.TrimPrefix(lines[0], label)
+	lines[0] = p.paint(bold+";"+color, label) + strings.TrimPrefix(lines[0], label)
 	p.add(lines...)
 }
 
@@ -145,9 +157,14 @@ func (p *page) schedule(steps []checker.Step) {
 }
 
 // defectLines returns a defect in full, as plain lines that are safe to embed in other formats.
-func defectLines(d judge.Defect) []string {
+func defectLines(d judge.Defect) []string { return plainLines((*page).defect, d) }
+
+// suspicionLines is [defectLines] for a suspicion.
+func suspicionLines(d judge.Defect) []string { return plainLines((*page).suspicion, d) }
+
+func plainLines(write func(*page, judge.Defect), d judge.Defect) []string {
 	p := newPage(TextOptions{})
-	p.defect(d)
+	write(p, d)
 	for i, l := range p.lines {
 		p.lines[i] = inert(l)
 	}

@@ -115,6 +115,9 @@ func caseName(c *Case) string {
 	if c.Topology != "" {
 		s += ", " + c.Topology
 	}
+	if c.Suspected {
+		s += fmt.Sprintf(", suspicion %d", c.Part)
+	}
 	if c.TTLNanos != 0 {
 		s += ", TTL " + time.Duration(c.TTLNanos).String()
 	}
@@ -140,7 +143,7 @@ func (g *Gate) junitCase(c *Case) junitCase {
 		// GitLab shows an element's text, and Jenkins its message.
 		t.Skipped = &junitFact{Message: "unknown, which is not a pass: " + why, Text: "unknown, which is not a pass: " + why}
 	}
-	if len(defects)+len(c.Omitted) > 0 || c.Status == CaseError || c.Status == CaseKnown {
+	if len(defects)+len(c.Omitted) > 0 || c.Status == CaseError || c.Status == CaseKnown || c.Suspected {
 		t.Out = junitOutput(c, defects, why)
 	}
 	return t
@@ -167,6 +170,9 @@ func junitOutput(c *Case, defects []judge.Defect, inconclusive string) *junitTex
 	var lines []string
 	for _, d := range defects {
 		lines = append(lines, line(fmt.Sprintf("%s (%s): %s. %s", d.Severity, d.State, d.Title, upper(sentence(d.Violation)))))
+	}
+	for _, d := range c.Suspicions() {
+		lines = append(lines, suspicionLines(d)...)
 	}
 	for _, reason := range append([]string{inconclusive}, c.Omitted...) {
 		if reason != "" {

@@ -126,7 +126,7 @@ func (g *Gate) gapList() block {
 	return bl
 }
 
-// defectDetails returns a block for each defect that fails the suite, with its timeline.
+// defectDetails returns a block for each defect that fails the suite, with its timeline, and for each suspicion.
 func (g *Gate) defectDetails() []block {
 	var out []block
 	for _, d := range g.Defects {
@@ -139,6 +139,10 @@ func (g *Gate) defectDetails() []block {
 		}
 		head := []string{fmt.Sprintf("### %s: %s", cell(d.Lock), cell(d.Title)), ""}
 		out = append(out, block{what: "detailed finding", lines: append(head, fence(text...)...)})
+	}
+	for _, d := range g.Suspicions {
+		head := []string{"### Suspicion: " + cell(d.Title), ""}
+		out = append(out, block{what: "suspicion", lines: append(head, fence(suspicionLines(d)...)...)})
 	}
 	return out
 }

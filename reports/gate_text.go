@@ -17,11 +17,15 @@ const (
 	maxRunes  = 2000 // of one text that comes from a lock
 )
 
-// Text prints the result: bugs in full, then availability issues and design limits in short,
+// Text prints the result: suspicions and bugs in full, then availability issues and design limits in short,
 // then what was not tested.
 func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 	p := newPage(opt)
 	p.gateHeadline(g)
+	for _, d := range g.Suspicions[:min(len(g.Suspicions), maxListed)] {
+		p.add("")
+		p.suspicion(d)
+	}
 	defects := g.Defects
 	if !opt.AllInFull {
 		defects = joinLeaseLimits(defects)

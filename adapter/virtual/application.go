@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"fmt"
+	"net"
 	"os/exec"
 )
 
@@ -38,6 +39,9 @@ type Application struct {
 	Unfinished func(out, errs []byte)
 	// Refused is called when the program tries to connect to the Unix socket of another program.
 	Refused func(path string)
+	// AcceptTLS, if not nil, is called when the program begins a TLS handshake on a connection that it has dialed.
+	// It returns nil if the connection has no TLS at that point.
+	AcceptTLS func(conn net.Conn, isFirstWrite bool) TLSSession
 	// GoRun builds the package of a command "go run" that a process is about to execute. It returns
 	// the Args and the Dir of the program to execute instead. No virtual time passes meanwhile.
 	GoRun func(*exec.Cmd) (*exec.Cmd, error)
@@ -126,6 +130,16 @@ const (
 	ToStat   Way = wayToStat   // asks whether it exists, or for its size and times
 	AsData   Way = wayAsData   // does anything else, which includes locking it
 )
+
+// TLSSession is the server's side of TLS on a program's connection, which then carries plain text. A handshake takes
+// no virtual time.
+type TLSSession interface {
+	// Decrypt takes the program's bytes. It returns their plain text, and the session's own reply to them.
+	Decrypt(b []byte) (plain, reply []byte, err error)
+	// Encrypt returns the bytes that carry a plain text to the program.
+	Encrypt(plain []byte) []byte
+	Close()
+}
 
 // Locatable is a connection that receives the source location of each write, where the
 // program's runtime reports it. A write that combines several of the program's has a line for each.

@@ -1,7 +1,6 @@
 package virtual
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"net"
@@ -39,6 +38,9 @@ type conn struct {
 	// Guarded by the mutex of the Process.
 	far net.Conn // nil until the connection is established
 	in  []byte
+	// session is nil unless the program uses TLS. It then gets records, into which in is encrypted.
+	session TLSSession
+	records []byte
 	// arriving is what has been read of a reply that may have more bytes at this instant.
 	arriving []byte
 	eof      bool // no more data will arrive
@@ -126,11 +128,13 @@ func (c *conn) pending() bool {
 	if c.far != nil && c.filler > 0 {
 		return true
 	}
-	if len(c.in) == 0 {
+	if !c.hasInput() {
 		return c.eof
 	}
 	return socketEvents(c.fd) != 0
 }
+
+func (c *conn) hasInput() bool { return len(c.in)+len(c.records) > 0 }
 
 // collect empties the socket, and reports whether the program has closed it.
 func (c *conn) collect() (closed bool, err error) {
@@ -154,24 +158,22 @@ func (c *conn) flush(p *Process, delay time.Duration) (closed bool, err error) {
 	if err != nil || len(c.out) == 0 {
 		return closed, err
 	}
-	if c.sentAt == 0 && p.Application != nil && isClientHello(c.out) {
-		return false, fmt.Errorf("it uses TLS on its connection to %s, which is not supported; turn TLS off for the test", c.addr)
+	plain, err := c.decrypt(p)
+	if err != nil {
+		return false, err
 	}
 	if far, ok := c.far.(Locatable); ok {
 		far.SetLocation(c.location)
 		c.location = ""
 	}
-	_, _ = c.far.Write(c.out) // a read reports any error
+	if len(plain) > 0 {
+		_, _ = c.far.Write(plain) // a read reports any error
+	}
 	c.out, c.sentAt = nil, p.now()
 	if c.keepalive.options != (keepalive{}).options && c.unreachable() {
 		c.keepalive.lost(p.now())
 	}
 	return closed, nil
-}
-
-// isClientHello reports whether b begins with the first record of a TLS handshake.
-func isClientHello(b []byte) bool {
-	return len(b) > 5 && bytes.HasPrefix(b, []byte{0x16, 3}) && b[2] >= 1 && b[2] <= 3 && b[5] == 1
 }
 
 // deliver writes as much received data as the socket holds, and reports whether the connection stays
@@ -182,19 +184,20 @@ func (c *conn) deliver(now int64) bool {
 		c.filler = 0
 		c.keepalive.answered(now)
 	}
-	if len(c.in) == 0 {
+	in := c.input()
+	if len(*in) == 0 {
 		return !c.eof
 	}
-	n, err := syscall.SendmsgN(c.fd, c.in, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL)
+	n, err := syscall.SendmsgN(c.fd, *in, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL)
 	if err != nil {
 		return errors.Is(err, syscall.EAGAIN) // otherwise the program has closed it
 	}
 	c.keepalive.answered(now)
-	c.in = c.in[n:]
-	if len(c.in) > 0 {
+	*in = (*in)[n:]
+	if len(*in) > 0 {
 		return true
 	}
-	c.in = nil
+	*in = nil
 	return !c.eof
 }
 
@@ -206,7 +209,7 @@ const replyTime = int64(2 * time.Millisecond)
 func (p *Process) hangUp(c *conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	awaited := c.endAt != 0 || len(c.in) > 0 || c.keepalive.lastReceived <= c.sentAt && p.now() < c.sentAt+replyTime
+	awaited := c.endAt != 0 || c.hasInput() || c.keepalive.lastReceived <= c.sentAt && p.now() < c.sentAt+replyTime
 	if p.Application != nil && awaited && !isHungUp(c.fd) {
 		c.endAt = c.sentAt + replyTime
 		return
@@ -221,6 +224,9 @@ func (p *Process) drop(c *conn) {
 	}
 	c.dropped = true
 	_ = syscall.Close(c.fd)
+	if c.session != nil {
+		c.session.Close()
+	}
 	if c.far != nil {
 		_ = c.far.Close()
 	}

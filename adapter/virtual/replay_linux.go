@@ -53,8 +53,9 @@ func (p *Process) inputDigest() (d digest) {
 		if r, ok := c.far.(Resumable); ok && len(in) > 0 {
 			in = r.Comparable(in)
 		}
-		fmt.Fprintln(h, c.far != nil, c.eof, len(in))
+		fmt.Fprintln(h, c.far != nil, c.eof, len(in), len(c.records))
 		h.Write(in)
+		h.Write(c.records)
 	}
 	h.Sum(d[:0])
 	return d

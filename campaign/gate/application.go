@@ -31,6 +31,12 @@ type Application struct {
 	// Postgres makes holdfast start PostgreSQL. Migrate implies it.
 	Postgres bool
 	Migrate  string
+	// Outbound makes holdfast answer the calls to other services. Stubs, the file with the answers, implies it.
+	Outbound bool
+	Stubs    string
+	// Serial requires each run to agree with runs of one worker at a time, apart from what SerialIgnore matches.
+	Serial       bool
+	SerialIgnore []string
 
 	_ struct{} // named fields only
 }
@@ -52,7 +58,8 @@ func ReadApplication(path string) (*Application, error) {
 		Real: o.Real, CloneDatabases: o.CloneDatabases, Redis: o.Redis, Topology: o.Topology, Server: o.Server,
 		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
 		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn, Quick: o.Quick,
-		Postgres: o.Postgres, Migrate: o.Migrate,
+		Postgres: o.Postgres, Migrate: o.Migrate, Outbound: o.Outbound, Stubs: o.Stubs,
+		Serial: o.Serial, SerialIgnore: o.SerialIgnore,
 	}
 	if o.Orders != unset {
 		a.Orders = &o.Orders
@@ -85,8 +92,10 @@ func ReadOptions(path string, o *options.Options, overridden func(option string)
 	if strings.Contains(doc.Test.Server, "/") { // a bare name is looked up in the search path
 		doc.Test.Server = relativeTo(path, doc.Test.Server)
 	}
-	if doc.Test.Procfile != "" {
-		doc.Test.Procfile = relativeTo(path, doc.Test.Procfile)
+	for _, file := range []*string{&doc.Test.Procfile, &doc.Test.Stubs} {
+		if *file != "" {
+			*file = relativeTo(path, *file)
+		}
 	}
 	for name, p := range doc.Test.Programs {
 		if isList := inSection("programs/" + name + "/command/0"); len(p.Command) == 1 && !isList {

@@ -102,6 +102,11 @@ long connect_local(int fd, const struct sockaddr *to, socklen_t len);
 // open_file is openat, with a request to the simulator if the file holds data.
 long open_file(int dir, const char *path, int flags, int mode);
 
+// trusted_path returns the file to read in the place of a path. That is another file only for a bundle of certificate
+// authorities, and its name is valid until the next call. TLS libraries in C read through streams.
+enum bundle_reader { ANY_READER, TLS_LIBRARY };
+const char *trusted_path(int dir, const char *path, enum bundle_reader reader);
+
 // is_shared reports whether a path is in the run's directory, or names a file that workers write.
 int is_shared(const char *path);
 

@@ -123,6 +123,7 @@ long open_file(int dir, const char *path, int flags, int mode) {
 	enum use use = writes ? WRITE : (flags & O_ACCMODE) == O_RDWR ? OPEN : READ;
 	if (data) request_for(only_appends(flags) ? TO_APPEND : AS_DATA, use, path);
 	if (data && writes) snprintf(last_written, sizeof last_written, "%s", path);
+	if ((flags & (O_ACCMODE | O_CREAT | O_DIRECTORY)) == O_RDONLY) path = trusted_path(dir, path, ANY_READER);
 	long fd = KERNEL(SYS_openat, dir, path, flags, mode);
 	if (fd >= 0) file_opened = 1;
 	if (fd >= 0 && flags & O_EXCL) note_created(path);

@@ -38,6 +38,12 @@ void examine_directory(const char *path) {
 	if (!examine(AT_FDCWD, path) && controlled() && files && strcmp(files, "//")) note_examined();
 }
 
+// before_stream returns the file that fopen is to open.
+static const char *before_stream(const char *path, const char *mode) {
+	examine(AT_FDCWD, path);
+	return *mode == 'r' && !strchr(mode, '+') ? trusted_path(AT_FDCWD, path, TLS_LIBRARY) : path;
+}
+
 // WRAP defines a function that does something before it calls the C library's.
 #define WRAP(result, name, parameters, before, ...) \
 	result name parameters { \
@@ -60,8 +66,8 @@ WRAP(int, renameat, (int dir, const char *path, int to_dir, const char *to), bef
 WRAP(int, renameat2, (int dir, const char *path, int to_dir, const char *to, unsigned flags),
      before_renaming(dir, path), dir, path, to_dir, to, flags)
 WRAP(ssize_t, readlink, (const char *path, char *to, size_t n), examine_status(AT_FDCWD, path), path, to, n)
-WRAP(FILE *, fopen, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
-WRAP(FILE *, fopen64, (const char *path, const char *mode), examine(AT_FDCWD, path), path, mode)
+WRAP(FILE *, fopen, (const char *path, const char *mode), path = before_stream(path, mode), path, mode)
+WRAP(FILE *, fopen64, (const char *path, const char *mode), path = before_stream(path, mode), path, mode)
 WRAP(DIR *, opendir, (const char *path), before_listing(AT_FDCWD, path), path)
 WRAP(DIR *, fdopendir, (int dir), before_listing(dir, "."), dir)
 

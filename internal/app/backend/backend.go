@@ -37,11 +37,16 @@ func Parse(text string) (Server, error) {
 	switch {
 	case strings.HasPrefix(name, "redis"):
 		return Server{}, fmt.Errorf("%q: Redis is always simulated; programs find it in REDIS_URL or at port 6379", secret.Hide(text))
+	case strings.HasPrefix(name, "smtp"):
+		return Server{}, fmt.Errorf("%q: mail needs no server; use --outbound instead", secret.Hide(text))
 	case protocol == nil:
 		schemes := wire.ListReal(func(p *wire.Protocol) string { return p.Schemes[0] + "://" })
-		return Server{}, fmt.Errorf("%q: use %s (TLS is not supported)", secret.Hide(text), schemes)
+		return Server{}, fmt.Errorf("%q: use %s", secret.Hide(text), schemes)
 	}
-	port := cmp.Or(u.Port(), protocol.Port)
+	port, usesTLS := cmp.Or(u.Port(), protocol.Port), name == "https"
+	if usesTLS {
+		port = cmp.Or(u.Port(), "443")
+	}
 	if number, err := strconv.ParseUint(port, 10, 16); err != nil || number == 0 {
 		return Server{}, fmt.Errorf("%q: the port must be between 1 and 65535", secret.Hide(text))
 	}
@@ -49,7 +54,7 @@ func Parse(text string) (Server, error) {
 	return Server{
 		Protocol: protocol.Name, Address: net.JoinHostPort(u.Hostname(), port),
 		User: cmp.Or(u.User.Username(), u.Query().Get("user")), Password: cmp.Or(password, u.Query().Get("password")),
-		Database: strings.TrimPrefix(u.Path, "/"),
+		Database: strings.TrimPrefix(u.Path, "/"), UsesTLS: usesTLS,
 	}, nil
 }
 

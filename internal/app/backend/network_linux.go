@@ -21,8 +21,8 @@ const (
 	// roundTrip is the virtual time of every exchange. Replies arrive at slot nanoseconds past a
 	// microsecond, which is not when anything else happens.
 	roundTrip, slot = 600 * time.Microsecond, 950
-	// replyTimeout is the real time that a server may take.
-	replyTimeout = 30 * time.Second
+	// dialTimeout and replyTimeout are the real times that a server may take.
+	dialTimeout, replyTimeout = 10 * time.Second, 30 * time.Second
 	// optionalTimeout is the real time after which an optional reply is taken not to come.
 	optionalTimeout = time.Second
 	// maxReply is the size of the largest reply.
@@ -121,7 +121,13 @@ func (n *Network) connect(s Server) (fd int, err error) {
 		n.failure = cmp.Or(n.failure, err)
 		return fd, err
 	}
-	n.inRealTime(func() { fd, err = dial("tcp", s.Address) })
+	n.inRealTime(func() {
+		if s.UsesTLS {
+			fd, err = dialTLS(s.Address)
+		} else {
+			fd, err = dial("tcp", s.Address)
+		}
+	})
 	if err != nil {
 		n.failure = cmp.Or(n.failure, fmt.Errorf("connect to the server that --real names: %w", err))
 	}
@@ -130,7 +136,7 @@ func (n *Network) connect(s Server) (fd int, err error) {
 
 // dial returns a blocking descriptor, which the Go runtime's poller knows nothing of.
 func dial(network, address string) (fd int, err error) {
-	c, err := net.DialTimeout(network, address, 10*time.Second)
+	c, err := net.DialTimeout(network, address, dialTimeout)
 	if err != nil {
 		return -1, err
 	}

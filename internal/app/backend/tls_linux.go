@@ -28,8 +28,12 @@ func (n *Network) noteRedial(s Server) {
 
 // reportRefusals fails a run in which a client has required TLS.
 func (n *Network) reportRefusals() {
-	if len(n.refusals) > 0 {
-		n.cannotFollow(n.refusals[0].server, wire.ErrTLS)
+	for _, r := range n.refusals {
+		if r.server.Protocol == wire.Postgres {
+			n.cannotFollow(r.server, wire.ErrPostgresTLS)
+		} else {
+			n.cannotFollow(r.server, wire.ErrTLS)
+		}
 	}
 	n.refusals = nil
 }

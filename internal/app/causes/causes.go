@@ -164,9 +164,9 @@ func Diagnose(f *facts.Facts) *Diagnosis {
 	return closer
 }
 
-// Suspicions returns, for a run that has not failed, a remark on each key that would make the run fail if it were
+// PossibleLocks returns, for a run that has not failed, a remark on each key that would make the run fail if it were
 // known to be a lock.
-func Suspicions(f *facts.Facts) (remarks []string) {
+func PossibleLocks(f *facts.Facts) (remarks []string) {
 	for _, key := range f.LikelyLocks() {
 		if d := Diagnose(f.Assuming(key)); d != nil {
 			remarks = append(remarks, fmt.Sprintf("whether %s is a lock: its use does not prove that. "+

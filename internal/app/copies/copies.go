@@ -115,10 +115,14 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 // task returns the task for a job, given what may not be copied. A fresh run uses the user's own databases.
 func (r *Runner) task(j search.Job, u runner.Uncopied) Task {
 	u.Databases = u.Databases || j.Fresh
-	return Task{j.Plan, runner.Setting{
+	setting := runner.Setting{
 		Fresh: j.Fresh || r.disabled, Locate: j.Locate, Reseeded: j.Reseeded, Experiment: j.Experiment,
 		Uncopied: u, Cloned: !u.Databases,
-	}}
+	}
+	if j.Shifted {
+		setting.Shift = clockShift
+	}
+	return Task{j.Plan, setting}
 }
 
 func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {

@@ -27,6 +27,8 @@ type Deployment struct {
 	Redis []string `json:",omitempty"`
 	// Postgres is true if holdfast supplies PostgreSQL.
 	Postgres bool `json:",omitempty"`
+	// Outbound is true if holdfast answers the calls to other services.
+	Outbound bool `json:",omitempty"`
 }
 
 // The environment variables that lead a program to Sentinel or Redis Cluster.
@@ -155,16 +157,26 @@ func (d Deployment) AdviceFor(address string) string {
 		return "If that is a further Redis server, simulate it with --redis " + address + "; " + d.directions()
 	case !d.Postgres && port == wire.Lookup(wire.Postgres).Port:
 		return "If that is PostgreSQL, let holdfast start it with --postgres, or name a test server with --real"
-	case port == "443":
-		return "TLS is not supported: point the program to a test server with plain HTTP, and name that with --real"
 	}
+	advice := "If that is a " + wire.ListReal(func(p *wire.Protocol) string { return p.Title }) +
+		" server for tests, name it with --real; "
 	if d.Postgres {
-		return "If that is PostgreSQL, use $DATABASE_URL or port 5432; name another server for tests with --real; " +
-			d.directions()
+		advice = "If that is PostgreSQL, use $DATABASE_URL or port 5432; name another server for tests with --real; "
 	}
-	titles := wire.ListReal(func(p *wire.Protocol) string { return p.Title })
-	return "If that is a " + titles + " server for tests, name it with --real; " + d.directions()
+	if d.CouldAnswer(address) {
+		advice = OutboundAdvice + ". " + advice
+	}
+	return advice + d.directions()
 }
+
+// CouldAnswer reports whether --outbound would change what becomes of a connection to an address.
+func (d Deployment) CouldAnswer(address string) bool {
+	_, _, err := net.SplitHostPort(address)
+	return err == nil && !d.Outbound && !LooksLikeStore(address)
+}
+
+// OutboundAdvice is for a refused connection that may lead to another service.
+const OutboundAdvice = "With --outbound, holdfast answers HTTP, HTTPS and SMTP itself"
 
 // looksLikeRedis reports whether a port is near the default port of Redis, or is in a Redis URL of the environment.
 func looksLikeRedis(port string) bool {

@@ -61,9 +61,7 @@ func parseRedisAddress(text string) (address, problem string) {
 	switch {
 	case err != nil:
 		return "", malformed
-	case u.Scheme == "rediss" || u.Scheme == "valkeys":
-		return "", "the simulated Redis has no TLS. For this test, use redis:// here and in the program"
-	case u.Scheme != "redis" && u.Scheme != "valkey":
+	case !slices.Contains([]string{"redis", "rediss", "valkey", "valkeys"}, u.Scheme):
 		return "", malformed
 	case !hostName.MatchString(u.Hostname()), strings.Contains(u.Path+u.RawQuery+u.Fragment, "@"):
 		return "", malformed

@@ -162,6 +162,9 @@ func (c change) ofTable(t *trace.Trace) *change {
 	return &c
 }
 
+// IsCommitted reports whether a statement is known to have been committed.
+func (f *Facts) IsCommitted(statement int) bool { return commitOf(f.Trace, statement) >= 0 }
+
 // commitOf returns the request that has committed a statement, or -1.
 func commitOf(t *trace.Trace, statement int) int {
 	end := endOfTransaction(t, statement)

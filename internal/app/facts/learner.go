@@ -37,7 +37,7 @@ func (l *Learner) HasClaims() bool { return len(l.profile.Claims) > 0 }
 // Learn adds a run without faults.
 func (l *Learner) Learn(t *trace.Trace) {
 	p := l.profile
-	p.Began, p.SetupBegan = t.Began, t.SetupBegan
+	p.Began, p.SetupBegan, p.Network = t.Began, t.SetupBegan, t.Network
 	if p.Workload.Serves() && worksAfterResponse(t) {
 		p.WorksAfterResponse = true
 	}

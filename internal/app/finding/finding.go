@@ -18,6 +18,8 @@ type Finding struct {
 	Plan plan.Plan
 	// Name is unique among the findings of a search, and names the finding's files.
 	Name string
+	// IsSuspicion is true if only a comparison with serial runs shows the failure, and the user has not asked for one.
+	IsSuspicion bool
 	// Experiment was needed to show the cause, because it rules out the causes in Refuted.
 	Experiment trace.Experiment
 	Refuted    []causes.ID

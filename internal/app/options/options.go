@@ -43,11 +43,19 @@ type Options struct {
 	Check string `option:"check" app:"Invariant"`
 	// Once is a regular expression for text that the workers must not print twice.
 	Once string `option:"once"`
+	// Serial requires each run to agree with runs of one worker at a time. SerialIgnore has regular expressions for
+	// what may differ.
+	Serial       bool     `option:"serial"`
+	SerialIgnore []string `option:"serial-ignore"`
 
 	// Postgres makes holdfast start PostgreSQL. [Options.Resolve] sets it if there is a Migrate, the shell command
 	// that runs once and leaves the data from which each run starts.
 	Postgres bool   `option:"postgres"`
 	Migrate  string `option:"migrate"`
+	// Outbound makes holdfast answer the calls to other services. [Options.Resolve] sets it if there is a Stubs, the
+	// file with the answers.
+	Outbound bool   `option:"outbound"`
+	Stubs    string `option:"stubs"`
 	// Real has the URLs of real servers.
 	Real []string `option:"real"`
 	// CloneDatabases gives each core a copy of the databases in Real.
@@ -92,6 +100,9 @@ type Options struct {
 func Default() Options {
 	return Options{Workers: DefaultWorkers, Seed: DefaultSeed, Orders: DefaultOrders, Faults: DefaultFaults}
 }
+
+// HasInvariant reports whether the options state what must hold. A Go test states that with a function.
+func (o *Options) HasInvariant() bool { return o.Check != "" || o.Once != "" || o.Serial }
 
 // fieldOf returns the field of [Options] that holds an option.
 func fieldOf(option string) reflect.StructField {

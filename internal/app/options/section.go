@@ -14,7 +14,11 @@ type Section[D ~int64] struct {
 	Setup          string   `yaml:"setup"`
 	Check          string   `yaml:"check"`
 	Once           string   `yaml:"once"`
+	Serial         bool     `yaml:"serial"`
+	SerialIgnore   []string `yaml:"serial-ignore"`
 	For            D        `yaml:"for"`
+	Outbound       bool     `yaml:"outbound"`
+	Stubs          string   `yaml:"stubs"`
 	Postgres       bool     `yaml:"postgres"`
 	Migrate        string   `yaml:"migrate"`
 	Real           []string `yaml:"real"`

@@ -45,6 +45,7 @@ func (o *Options) Resolve(f FrontEnd) error {
 	}
 	o.Fenced = o.Fenced || o.FailOn == string(checks.Limit)
 	o.Postgres = o.Postgres || o.Migrate != ""
+	o.Outbound = o.Outbound || o.Stubs != ""
 	if err := cmp.Or(o.resolvePrograms(f), o.checkProgram(f), o.checkNumbers(f)); err != nil {
 		return err
 	}
@@ -56,7 +57,6 @@ func (o *Options) Resolve(f FrontEnd) error {
 func (o *Options) checkProgram(f FrontEnd) error {
 	failOn := f.Name("fail-on")
 	toleratesLimits := o.FailOn != "" && o.FailOn != string(checks.Limit)
-	hasInvariant := o.Check != "" || o.Once != ""
 	isBlank := func(command string) bool { return strings.TrimSpace(command) == "" }
 	switch {
 	case o.Fenced && toleratesLimits:
@@ -64,9 +64,17 @@ func (o *Options) checkProgram(f FrontEnd) error {
 	case len(o.Command) == 0 && len(o.Programs) == 0:
 		return errors.New("name the program to test after --, as in: " +
 			"holdfast test --check ./check.sh -- python3 worker.py")
-	case o.Fenced && !hasInvariant:
+	case o.Fenced && !o.HasInvariant():
 		return fmt.Errorf("%s limit needs an invariant: state what must hold, with %s COMMAND or %s REGEX",
 			failOn, f.Name("check"), f.Name("once"))
+	case o.Serial && o.Workers == 1:
+		return fmt.Errorf("%s compares runs of several workers: set %s to 2 or more",
+			f.Name("serial"), f.Name("workers"))
+	case len(o.SerialIgnore) > 0 && o.HasInvariant() && !o.Serial:
+		return fmt.Errorf("%s has no effect beside another invariant: add %s, or remove it",
+			f.Name("serial-ignore"), f.Name("serial"))
+	case slices.Contains(o.SerialIgnore, ""):
+		return fmt.Errorf("%s is empty: give a regular expression, such as '^stats:'", f.Name("serial-ignore"))
 	case slices.Contains(o.LockKeys, ""):
 		return fmt.Errorf("%s is empty: give a pattern, such as 'lock:*'", f.Name("lock-key"))
 	case slices.Contains(o.DataKeys, ""):

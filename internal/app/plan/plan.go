@@ -14,6 +14,8 @@ const (
 	MaxWorkers = 16
 	// MaxTime bounds all times in a plan.
 	MaxTime = 30 * 24 * time.Hour
+	// Never is the start time of a worker that takes no part in a run.
+	Never = MaxTime
 	// MaxDelay bounds the delays that a lease survives, and all delays in a program that never ends.
 	MaxDelay = 5 * time.Minute
 	// StopGrace is how long a worker may go on after [Plan.Stop] to finish its critical section.
@@ -62,6 +64,16 @@ func Staggered(n int, first, gap time.Duration) []time.Duration {
 		starts[i] = max(first+time.Duration(i-1)*gap, 0).Round(time.Microsecond)
 	}
 	return starts
+}
+
+// LastStart returns when the last worker starts that takes part.
+func (p Plan) LastStart() (last time.Duration) {
+	for _, start := range p.Starts {
+		if start != Never {
+			last = max(last, start)
+		}
+	}
+	return last
 }
 
 // WithFaults returns the plan with these faults instead of its own.

@@ -26,6 +26,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/idle"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
@@ -46,6 +47,8 @@ type App struct {
 	// Servers, if not nil, connects to the real servers that the user has named. Clones connects to this
 	// process's private clones of their databases.
 	Servers, Clones Servers
+	// Stubs answer the calls to other services, if the deployment has those answered.
+	Stubs outbound.Stubs
 	// Migrated is the virtual time that the database's migration has taken. Every run begins after it.
 	Migrated time.Duration
 	// Dir, if not empty, is emptied before each run.
@@ -152,6 +155,8 @@ type Setting struct {
 	FastForward *idle.Rules `json:",omitempty"`
 	// Fingerprinted asks for [trace.Copies.Fingerprint].
 	Fingerprinted bool
+	// Observe asks for [trace.State].
+	Observe bool `json:",omitempty"`
 	// Compared is true for the runs of a comparison. A fresh start then lays out its memory as a copy does.
 	Compared bool `json:",omitempty"`
 	// Calibration is what runs without faults have shown. An application with [App.Requests] is a

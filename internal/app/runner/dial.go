@@ -16,8 +16,8 @@ import (
 // RedisAddress is where programs find the simulated Redis. Nothing real listens at port 1.
 const RedisAddress = "127.0.77.1:1"
 
-// Dial connects to the simulated Redis, to a real server that the user has named, or to a port of
-// the application.
+// Dial connects to the simulated Redis, to a real server that the user has named, to a port of
+// the application, or to a service for which holdfast answers.
 func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err error) {
 	r, protocol := c.run, ""
 	if c.Ended() {
@@ -37,7 +37,7 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	if protocol == "" {
 		t, err = c.dialRedis(ctx, address)
 	} else {
-		t = &tap{Conn: conn, client: c, kind: trace.Kind(protocol), decoder: wire.NewDecoder(protocol)}
+		t = &tap{Conn: conn, client: c, kind: trace.Kind(protocol), dialed: address, decoder: wire.NewDecoder(protocol)}
 		t.followRows()
 	}
 	switch {
@@ -47,8 +47,10 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 		if conn, isKnown, err := c.dialWorker(address); isKnown {
 			return conn, err
 		}
-		c.Refused(address)
-		return nil, fmt.Errorf("connect to %s: %w", address, syscall.ECONNREFUSED)
+		if t = c.dialProvider(address); t == nil {
+			c.Refused(address)
+			return nil, fmt.Errorf("connect to %s: %w", address, syscall.ECONNREFUSED)
+		}
 	case err != nil:
 		r.countFailedDial()
 		return nil, err

@@ -52,7 +52,7 @@ func (r *run) digest() string {
 
 // markDuplicates marks the lines that contain the text which was printed twice.
 func (r *run) markDuplicates() {
-	if !r.PrintedTwice() {
+	if !r.PrintedTwice() || r.Events[r.Repeated].IsRequest() {
 		return
 	}
 	for i := range r.Events {

@@ -32,8 +32,8 @@ func (l printedLine) mirrors(other printedLine) bool {
 	return l.client == other.client && l.at == other.at && l.isError != other.isError
 }
 
-// checkOnce sets Broken if a match of --once was printed twice. Servers and request commands are
-// counted apart, because an access log repeats the response.
+// checkOnce sets Broken if a match of --once was printed twice. Servers, request commands and calls are counted
+// apart, because an access log repeats the response, and a log may repeat a call.
 func (r *run) checkOnce() {
 	if r.app.Once == nil {
 		return
@@ -41,19 +41,22 @@ func (r *run) checkOnce() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	type source struct {
-		match    string
-		isWorker bool
+		match            string
+		isWorker, isCall bool
 	}
 	seen, reported := map[source][]printedLine{}, map[int]bool{}
 	for _, l := range r.printed {
 		for _, match := range r.matchesIn(l) {
-			key := source{match, l.client.isWorker()}
+			key := source{match, l.client.isWorker(), l.call != nil}
 			reported[r.Events[l.event].Worker] = true
 			before := seen[key]
 			seen[key] = append(before, l)
 			switch {
 			case len(before) == 0:
 				r.noteMatch(l, match)
+			case l.call != nil:
+				r.noteRepeatedCall(before[0], l)
+				return
 			case len(before) > 1 || !l.mirrors(before[0]):
 				r.Repeated, r.Match = l.event, l.client.normalizeLocked(withoutEscapes(match))
 				const twice = "%q was printed twice"
@@ -71,11 +74,23 @@ func (r *run) checkOnce() {
 	}
 }
 
+// noteRepeatedCall breaks the invariant. Its message shows the call in the place of the match, which may be a part of
+// the body. The caller holds the mutex.
+func (r *run) noteRepeatedCall(first, second printedLine) {
+	r.Events[first.event].Outcome |= trace.Duplicate
+	r.Events[second.event].Outcome |= trace.Duplicate
+	r.Repeated, r.Match = second.event, r.Events[second.event].Shown
+	r.Broken = fmt.Sprintf("%q took effect twice", r.Match)
+}
+
 // noteMatch adds a match, which [run.describeMatches] completes. The caller holds the mutex.
 func (r *run) noteMatch(l printedLine, text string) {
 	if c := l.client; r.Calm && len(r.Matches) < maxMatches {
 		text = c.normalizeLocked(text)
 		shown := r.app.redactPart(c.normalizeLocked(l.text), text)
+		if l.call != nil {
+			shown = r.Events[l.event].Shown
+		}
 		r.Matches = append(r.Matches, trace.Match{Worker: c.Worker, Shown: shown})
 		r.matchTexts = append(r.matchTexts, text)
 	}

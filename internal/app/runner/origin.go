@@ -116,7 +116,7 @@ func (a *App) prepare(p plan.Plan, s *Setting) {
 	}
 	for i, start := range slices.Concat(p.Starts, probes) {
 		origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond))
-		if ok && a.Worker != nil && start != never {
+		if ok && a.Worker != nil && start != plan.Never {
 			a.Worker.Prepare(i+1, origin, s)
 		}
 	}

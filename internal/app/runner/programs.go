@@ -23,8 +23,6 @@ const (
 	restartInterval = 10 * time.Second
 	// maxRestarts bounds the restarts of a run, because a program may fail in a loop.
 	maxRestarts = 2
-	// never is the start of a replica that takes no part in a run.
-	never = plan.MaxTime
 )
 
 // Replica returns the replica that a worker is. If the application is one command, its program has no name.
@@ -111,7 +109,7 @@ func withWorkerStarts(p plan.Plan, jobs []string) plan.Plan {
 		case isJob && replica.Number <= len(arrivals):
 			start = arrivals[replica.Number-1]
 		case isJob:
-			start = never
+			start = plan.Never
 		}
 		p.Starts = append(p.Starts, start)
 	}
@@ -193,7 +191,7 @@ func (g programs) runProbe(c *Client, start, duration time.Duration, like int) {
 
 func (g programs) runReplica(c *Client, start, stop time.Duration) trace.Exit {
 	exit := trace.Exit{Stopped: true}
-	if start == never {
+	if start == plan.Never {
 		c.end(exit)
 	} else {
 		exit = g.work(c, start, stop)

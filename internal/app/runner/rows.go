@@ -47,7 +47,8 @@ func (t *tap) followRows() {
 }
 
 // Read returns the server's bytes without its reports of rows.
-func (t *tap) Read(b []byte) (int, error) {
+func (t *tap) Read(b []byte) (n int, err error) {
+	defer func() { t.grantTLS(b[:n]) }()
 	if t.rows == nil {
 		return t.receive(b)
 	}
@@ -130,11 +131,11 @@ func (raw *rawEvent) addChanges(e *trace.Event, a answer) {
 	}
 }
 
-func appendNew(names []string, name string) []string {
-	if slices.Contains(names, name) {
-		return names
+func appendNew[T comparable](set []T, element T) []T {
+	if slices.Contains(set, element) {
+		return set
 	}
-	return append(names, name)
+	return append(set, element)
 }
 
 // record adds the rows of a reply to its event. The caller holds the run's mutex.

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
@@ -30,6 +31,8 @@ type run struct {
 	// servers is nil if the world is the built-in model.
 	servers *realRedis
 	models  []*model
+	// provider is nil unless the run answers calls to other services.
+	provider *outbound.Provider
 	// over is closed at the end of the run.
 	over chan struct{}
 	// expirySet wakes the renewer when a key has a new TTL.
@@ -100,6 +103,8 @@ type run struct {
 	stamped []trace.ColumnName
 	// down is the address of the server that is in an outage, or nil.
 	down *string
+	// stubbedPorts are the ports of this machine for which the provider has answered.
+	stubbedPorts []int
 	// failedDials counts the connections that a known server has not accepted.
 	failedDials int
 	// deadlines has the time at which each key expires.
@@ -126,6 +131,7 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 		a.Run(p, unshifted)
 	}
 	if r.restart.Load() {
+		s.Network = r.Network
 		return a.Run(p, s)
 	}
 	if err != nil {
@@ -140,13 +146,16 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 func (a *App) newRun(p plan.Plan, s *Setting) *run {
 	s.Dir, s.Workload, s.replicas = a.Dir, a.workloadOf(p, s.Workload), a.newRoster(p)
 	arrivals, p := p.Starts, withWorkerStarts(p, s.Jobs)
+	if s.Experiment.IsSerial {
+		p.Stop += p.LastStart()
+	}
 	injected := withoutFaults(p, s.Experiment.Omitted)
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
 		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
 		expiring: map[trace.Location]*expiringKey{},
 	}
-	r.arrivals = arrivals
+	r.arrivals, r.Network, r.provider = arrivals, s.Network, r.newProvider()
 	r.zero.Store(&time.Time{})
 	r.Conditions = trace.Conditions{
 		Workers: len(p.Starts), Stop: p.Stop, Calm: p.IsCalm() && !s.Experiment.Reverses(),
@@ -261,7 +270,7 @@ func (r *run) finishRealServers(err error) error {
 	r.reviewClock(servers)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.Blocked = blocked
+	r.Blocked, failed = blocked, r.reviewTLS(failed)
 	if assumed != nil {
 		const remark = "reproducibility: a query was assumed to wait for a lock, " +
 			"because the server could not be asked: "
@@ -319,6 +328,9 @@ func (r *run) runActors() error {
 	if r.Calm || r.setting.Fingerprinted {
 		r.data = r.hashDir()
 	}
+	if r.setting.Observe && !r.InProcess && !r.isUnknown() {
+		r.recordState()
+	}
 	err := r.checkInvariant()
 	r.markChecked()
 	if s := r.scheduler.Load(); s != nil {
@@ -327,7 +339,7 @@ func (r *run) runActors() error {
 	if r.Calm {
 		r.noteVisibility(setupData)
 	}
-	if !r.IsBroken() {
+	if !r.IsBroken() && !r.Experiment.IsSerial {
 		r.probeLeftBehind()
 	}
 	return errors.Join(err, r.setting.Context.Err())

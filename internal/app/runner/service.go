@@ -42,6 +42,7 @@ func (c *Client) Listening(port int) {
 	if !slices.Contains(c.ports, port) {
 		c.ports = append(c.ports, port)
 		c.listenedAt = time.Now()
+		c.run.reclaimPort(port)
 	}
 	if c.isWorker() {
 		c.run.Port = cmp.Or(c.run.Port, port)
@@ -87,6 +88,9 @@ func (r *run) serve(workers []*Client, p plan.Plan) error {
 	var senders sync.WaitGroup
 	begin := r.now()
 	for i, c := range workers {
+		if r.isAbsent(p.Starts[i]) {
+			continue
+		}
 		replica := servers.clients[i%len(servers.clients)]
 		request := r.app.Requests[p.Command(i)%len(r.app.Requests)]
 		senders.Go(func() {

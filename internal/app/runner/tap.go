@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -22,8 +23,13 @@ type tap struct {
 	kind   trace.Kind
 	// server is the name of a real Redis server or the address of a model, and address is [trace.Event.Server].
 	server, address string
-	// dialed is the address of a Redis server as the program has it.
+	// dialed is the address of the server as the program has it, or "" for another worker.
 	dialed string
+	// service is nil unless holdfast answers in the server's place. latest is the index of the latest request.
+	service *outbound.Conn
+	latest  atomic.Int64
+	// isNegotiating is true from a request for TLS that is granted until the handshake.
+	isNegotiating atomic.Bool
 	// stalled is true during a slow call, and wasSlow from then until the next read.
 	stalled, wasSlow atomic.Bool
 	isClosed         atomic.Bool
@@ -69,6 +75,7 @@ func (t *tap) Write(b []byte) (int, error) {
 	if c.Ended() {
 		return 0, net.ErrClosed
 	}
+	t.noteNegotiation(b)
 	if !c.isWorker() {
 		c.noteUnordered()
 		t.noteRead(b)
@@ -94,6 +101,7 @@ func (t *tap) Write(b []byte) (int, error) {
 		t.clearWriteDeadline()
 	}
 	t.noteConnection(event)
+	t.latest.Store(int64(event))
 	fault := c.run.strike(event, o.isTarget)
 	at := target{tap: t, worker: o.Worker, event: event}
 	if isLost := c.injectAt(beforeSending, fault, at); isLost {

@@ -44,13 +44,24 @@ func (r *run) workAll() {
 	r.locked(func() { r.Exits = make([]trace.Exit, len(r.clients)) })
 	var workers sync.WaitGroup
 	for i, c := range r.workers() {
+		start, stop := r.plan.Starts[i], r.plan.Stop
+		if r.isAbsent(start) {
+			c.end(trace.Exit{})
+			continue
+		}
+		if r.Experiment.IsSerial {
+			stop -= r.plan.LastStart() - start
+		}
 		workers.Go(func() {
-			exit := r.work(c, r.plan.Starts[i], r.plan.Stop)
+			exit := r.work(c, start, stop)
 			r.locked(func() { r.Exits[i] = exit })
 		})
 	}
 	workers.Wait()
 }
+
+// isAbsent reports whether a serial run leaves out the worker with a start time.
+func (r *run) isAbsent(start time.Duration) bool { return r.Experiment.IsSerial && start == plan.Never }
 
 // work runs a worker from its start to its end.
 func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {

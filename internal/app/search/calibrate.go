@@ -53,6 +53,8 @@ func (p *program) examine(o *outcome) *facts.Facts {
 type calmRuns struct {
 	// first is the first run of all, and alone is its last repetition. They have one worker.
 	first, alone *outcome
+	// nobody is the run without workers, or nil.
+	nobody *outcome
 	// otherCommands has one run for each further request command of a service, alone. The invariant
 	// may need the work of another command, so these runs are not judged.
 	otherCommands []*outcome
@@ -77,11 +79,15 @@ type calibration struct {
 }
 
 func (c *calibration) steps() (table []row) {
-	for _, step := range []phaseFunc{
+	steps := []phaseFunc{
 		c.runFirst, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
-		c.requireReset, c.measureDemands, c.requireWorkingProgram, c.weighWork, c.weighRefusals, c.judgeCalmRuns,
-		c.weighRequests, c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm,
-	} {
+		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
+		c.weighWork, c.weighRefusals, c.judgeCalmRuns,
+	}
+	if !c.suspects { // that search neither plans a fault nor passes
+		steps = append(steps, c.weighRequests, c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm)
+	}
+	for _, step := range steps {
 		table = append(table, row{phase: step})
 	}
 	return table
@@ -269,9 +275,9 @@ func (c *calibration) measureDemands() (result, error) {
 		c.profile.Needed = c.Workers
 		return result{}, nil
 	}
-	none, err := c.learn(Job{})
-	if err == nil && none.IsBroken() {
-		c.profile.Needed, c.profile.Undone = 1, none.Message
+	var err error
+	if c.nobody, err = c.learn(Job{}); err == nil && c.nobody.IsBroken() {
+		c.profile.Needed, c.profile.Undone = 1, c.nobody.Message
 	}
 	return result{}, err
 }

@@ -16,7 +16,7 @@ type confirmer struct {
 
 // consider tests and confirms the failure of a run, if it has one, and adds it unless its cause is known.
 func (c *confirmer) consider(o *outcome) (err error) {
-	c.noteSuspicions(o)
+	c.notePossibleLocks(o)
 	if o.diagnosis == nil {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 	if err != nil {
 		return nil, nil, err
 	}
-	c.noteSuspicions(o)
+	c.notePossibleLocks(o)
 	isTested := tested != nil && tested.Experiment.IsZero() && o.cause() == tested.Cause()
 	if !isTested || o.diagnosis.Experiment.Reverses() {
 		if o, err = c.test(o, j); err != nil {
@@ -117,6 +117,7 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 	if err := c.excuseByRefusal(f, o); err != nil {
 		return nil, nil, err
 	}
+	mentionDefaultAnswer(f, o)
 	if f != nil && (j.Locate || c.found.counts(f)) {
 		f.Illustrate(o.facts)
 	}

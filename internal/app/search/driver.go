@@ -37,7 +37,7 @@ type driver struct {
 func newDriver(ctx context.Context, s Search, runner Runner) *driver {
 	p := newProgram(s)
 	b := &budget{ctx: ctx, deadline: s.Deadline, onRun: s.Ran, onPlanned: s.Planned}
-	found, e := newFindings(s, p.learner), newEvidence(p.Workers)
+	found, e := newFindings(s, p.learner), newEvidence(p.Workers, s.Deployment)
 	x := newExecutor(p, runner, b, e, found)
 	return &driver{
 		program: p, budget: b, executor: x, found: found, evidence: e, hasRun: map[string]bool{},
@@ -51,6 +51,9 @@ func (d *driver) explore() error {
 	}
 	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
 		return err
+	}
+	if d.program.suspects {
+		return d.run(d.suspicionPhases())
 	}
 	return d.run(d.forPrograms(d.phases()))
 }

@@ -13,6 +13,12 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
+// tally counts the runs that a search has asked for, and those among them that the [runLog] has answered.
+type tally struct{ runs, recalled int }
+
+// made returns the number of runs that have cost time.
+func (t tally) made() int { return t.runs - t.recalled }
+
 // budget counts the runs, and decides whether a further run may start.
 type budget struct {
 	ctx      context.Context
@@ -20,8 +26,9 @@ type budget struct {
 	// onRun and onPlanned report progress, if they are set.
 	onRun     func()
 	onPlanned func(runs int)
+	tally
 	// planned is the highest number of runs that has been announced.
-	runs, planned int
+	planned int
 	// abandoned is true if the search was interrupted or has spent its budget.
 	abandoned bool
 }
@@ -61,9 +68,15 @@ func (b *budget) count() {
 	}
 }
 
+// countRecalled counts a run that was not made again.
+func (b *budget) countRecalled() {
+	b.runs++
+	b.recalled++
+}
+
 // announce reports that at least some more runs will follow.
 func (b *budget) announce(runs int) {
-	b.planned = max(b.planned, b.runs+runs)
+	b.planned = max(b.planned, b.made()+runs)
 	if b.onPlanned != nil {
 		b.onPlanned(b.planned)
 	}
@@ -105,7 +118,20 @@ func (x *executor) runBatch(plans []plan.Plan) []*trace.Trace {
 	for _, p := range plans {
 		batch.Jobs = append(batch.Jobs, Job{Plan: p})
 	}
-	return x.runner.Run(x.budget.ctx, batch)
+	traces := x.runner.Run(x.budget.ctx, batch)
+	for i, t := range traces {
+		x.program.log.add(batch.Jobs[i], t)
+		traces[i] = x.compare(batch.Jobs[i], t)
+	}
+	return traces
+}
+
+// compare returns a trace with the verdict of the serial runs, if the search has those. The trace may be nil.
+func (x *executor) compare(j Job, t *trace.Trace) *trace.Trace {
+	if t == nil || x.program.model == nil || j.Experiment.IsSerial {
+		return t
+	}
+	return x.program.model.Judge(t, !x.program.suspects)
 }
 
 // execute runs one job, and does not count it. It returns errStop if the search was interrupted.
@@ -116,12 +142,18 @@ func (x *executor) execute(j Job) (*outcome, error) {
 			return nil, err
 		}
 	}
-	t := x.runner.Run(x.budget.ctx, Batch{Jobs: []Job{j}, Profile: x.program.profile})[0]
+	t := x.program.log.take(j)
+	isRecalled := t != nil
+	if !isRecalled {
+		t = x.runner.Run(x.budget.ctx, Batch{Jobs: []Job{j}, Profile: x.program.profile})[0]
+		x.program.log.add(j, t)
+	}
 	if t == nil || x.budget.isInterrupted() {
 		x.budget.abandoned = true
 		return nil, errStop
 	}
-	o := x.judge(j.Plan, t)
+	o := x.judge(j.Plan, x.compare(j, t))
+	o.isRecalled = isRecalled
 	if x.needsExactRun(o) {
 		j.Exact = true
 		return x.execute(j)
@@ -132,7 +164,11 @@ func (x *executor) execute(j Job) (*outcome, error) {
 // experiment runs a job that is no evidence for a pass.
 func (x *executor) experiment(j Job) (*outcome, error) {
 	o, err := x.execute(j)
-	if err == nil {
+	switch {
+	case err != nil:
+	case o.isRecalled:
+		x.budget.countRecalled()
+	default:
 		x.budget.count()
 	}
 	return o, err
@@ -200,6 +236,9 @@ func (x *executor) setProblem(o *outcome, why reason) {
 
 // calibrateShortcuts lets the runner choose its [Shortcuts].
 func (x *executor) calibrateShortcuts(calm plan.Plan, deadline time.Time) error {
+	if x.program.log.isRewound() {
+		return nil
+	}
 	return x.budget.note(x.shortcuts.Calibrate(x.budget.ctx, x.program.profile, calm, deadline))
 }
 

@@ -110,12 +110,12 @@ func (c *confirmer) noteUntested(o *outcome) {
 	}
 }
 
-// noteSuspicions remarks on the keys that would make a passing run fail if they were known to be locks.
-func (c *confirmer) noteSuspicions(o *outcome) {
+// notePossibleLocks remarks on the keys that would make a passing run fail if they were known to be locks.
+func (c *confirmer) notePossibleLocks(o *outcome) {
 	if o.diagnosis != nil {
 		return
 	}
-	for _, remark := range causes.Suspicions(o.facts) {
+	for _, remark := range causes.PossibleLocks(o.facts) {
 		c.evidence.omit(PossibleLock, remark)
 	}
 }

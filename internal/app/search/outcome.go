@@ -22,6 +22,8 @@ type outcome struct {
 	diagnosis *causes.Diagnosis
 	// refuted are the kinds of the findings that the run's experiment has ruled out.
 	refuted []causes.ID
+	// isRecalled is true if the [runLog] had the trace.
+	isRecalled bool
 }
 
 func (o *outcome) result() *checker.Result { return &o.run.Checks[0] }

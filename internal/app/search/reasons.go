@@ -47,6 +47,10 @@ const (
 	SlowRedelivery    judge.Reason = "slow-redelivery"
 	NoRoomForTakeover judge.Reason = "no-room-for-takeover"
 	LockLeftBehind    judge.Reason = "lock-left-behind"
+
+	MissingStub     judge.Reason = "missing-stub"
+	UncomparedData  judge.Reason = "uncompared-data"
+	NothingCompared judge.Reason = "nothing-compared"
 )
 
 // The reasons why a search has left something untested.
@@ -86,6 +90,7 @@ const (
 	SideConnection      judge.Reason = "side-connection"
 	NoRedelivery        judge.Reason = "no-redelivery"
 	ProbesOfPrograms    judge.Reason = "probes-of-programs"
+	DefaultAnswers      judge.Reason = "default-answers"
 )
 
 const (
@@ -167,9 +172,17 @@ var wording = map[judge.Reason]string{
 	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
 		"holder: only the search of a single program has them",
 
+	MissingStub: "the program fails without any fault after %s has got the default answer, 200 and {}%s. " +
+		"Save the answer that it expects in a file for --stubs, as in: %s",
+	UncomparedData: "--serial cannot read what the workers write to %s. Keep files in $HOLDFAST_DIR, " +
+		"use --postgres in place of --real, exempt that data with --serial-ignore, or state a --check",
+	NothingCompared: "--serial has nothing to compare: runs of one worker at a time put no limit on anything that " +
+		"a worker stores, calls or prints under its lock. If the effect is a call or a mail, add --outbound",
+	DefaultAnswers: "what the program does with the real answer to %s: it got 200 and {}. --stubs sets another",
+
 	FailsWithoutFault: "faults: none was injected, because the %s breaks without one. Fix that first",
 	NoInvariant: "whether the data stays correct: only the locking was judged, " +
-		"because no invariant states what must hold",
+		"because no invariant states what must hold. State one with --once, --check or --serial",
 	PossibleLock:   "%s",
 	RunRemark:      "%s",
 	EndlessProgram: "what the program does after its first %s: it does not end, and --for sets no other time",
@@ -195,7 +208,7 @@ var wording = map[judge.Reason]string{
 		"a run that was to rule the limit out had no verdict",
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause",
-	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused",
+	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused%s",
 	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
 		"the length of such a lease is not known, so the pauses may be shorter",
 	OtherPlans: "any other fault or order: --plan runs only this one. Leave it out for a search",

@@ -106,13 +106,17 @@ var missingGuards = []causes.ID{
 	"rerun-after-release", "rerun-after-expiry", "no-common-lock", "different-locks", causes.WriteWithoutLock,
 }
 
+// lacksGuard reports whether a run may have failed because a worker has not recorded its work.
+func lacksGuard(o *outcome) bool {
+	return !o.facts.TakesLock() || causes.Lookup(o.cause()).IsVague || slices.Contains(missingGuards, o.cause())
+}
+
 // excuseByRefusal ends the search without a verdict if a refused connection may be the cause of a failure.
 func (c *confirmer) excuseByRefusal(f *finding.Finding, o *outcome) error {
 	if f == nil || !c.found.counts(f) {
 		return nil
 	}
-	lacksGuard := !o.facts.TakesLock() || causes.Lookup(f.Cause()).IsVague || slices.Contains(missingGuards, f.Cause())
-	r, ok := firstRefusal(o.Trace, func(r trace.Refusal) bool { return lacksGuard || isUnderLock(o.facts, r) })
+	r, ok := firstRefusal(o.Trace, func(r trace.Refusal) bool { return lacksGuard(o) || isUnderLock(o.facts, r) })
 	if !ok {
 		return nil
 	}

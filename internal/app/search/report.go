@@ -35,8 +35,8 @@ func (s Search) newRun(scenario string) judge.Run {
 	}
 }
 
-// cases returns the cases of a report: the search itself, and then each finding.
-func (d *driver) cases() []judge.Case {
+// cases returns the cases of a report: the search itself, each finding, and then each suspicion.
+func (d *driver) cases(suspicions []*finding.Finding) []judge.Case {
 	d.evidence.coverage.Unreported = d.found.unreported()
 	if d.found.mayHideBug() {
 		d.evidence.omit(BehindKnownBug)
@@ -49,10 +49,10 @@ func (d *driver) cases() []judge.Case {
 	d.found.name()
 	whole := searchCase(d.program, d.evidence, d.budget, whyUnknown(d.program, d.evidence, d.budget, d.found))
 	cases := []judge.Case{whole}
-	for i, f := range d.found.list {
+	for i, f := range slices.Concat(d.found.list, suspicions) {
 		cases = append(cases, judge.Case{
 			Index: whole.Index, Part: i + 1, Scenario: f.Run.Scenario, Lock: whole.Lock, World: whole.World,
-			Seed: whole.Seed, Repeat: f.Run.Repeat, Run: &f.Run, File: annotatedFile(f),
+			Seed: whole.Seed, Repeat: f.Run.Repeat, Run: &f.Run, File: annotatedFile(f), Suspected: f.IsSuspicion,
 		})
 	}
 	return cases
@@ -68,7 +68,7 @@ func searchCase(p *program, e *evidence, b *budget, unknown reason) judge.Case {
 	}
 	c := judge.Case{
 		Index: max(p.Shard-1, 0), Scenario: judge.SearchName, Lock: p.Name, World: string(cluster.Sim), Seed: p.Seed,
-		Searched: b.runs, Coverage: &e.coverage, Repeat: p.Replay(nil),
+		Searched: b.made(), Coverage: &e.coverage, Repeat: p.Replay(nil),
 	}
 	for _, omitted := range e.untested {
 		c.Omitted = append(c.Omitted, omitted.text)

@@ -21,6 +21,8 @@ type Job struct {
 	Locate bool `json:",omitempty"`
 	// Reseeded changes the workers' random numbers. The setup's random numbers stay the same.
 	Reseeded bool `json:",omitempty"`
+	// Shifted changes every field of the date and the time of day. It is for a fresh run.
+	Shifted bool `json:",omitempty"`
 	// Experiment changes the run of the plan.
 	Experiment trace.Experiment `json:",omitzero"`
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/serial"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -54,31 +55,57 @@ type Search struct {
 
 	// hasRoles is true once the workers of one command have turned out to be different programs.
 	hasRoles bool
+	// model is the invariant of [options.Options.Serial], once the serial runs have been made. suspects is true if the
+	// user has not asked for it.
+	model    *serial.Model
+	suspects bool
+	log      *runLog
 }
 
 // errStop ends a search early. The evidence or the budget has the reason.
 var errStop = errors.New("stop")
 
-// Run returns the findings, and the cases of a report. If the runner takes shortcuts, it must
+// Run returns the findings and the suspicions, and the cases of a report. If the runner takes shortcuts, it must
 // implement [Shortcuts].
 func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []judge.Case) {
-	for runs := 0; ; {
+	if s.ComparesRuns() {
+		s.log = &runLog{}
+	}
+	d, s := s.drive(ctx, runner, tally{})
+	suspicions := d.suspicions(ctx, s, runner)
+	cases := d.cases(suspicions)
+	return slices.Concat(d.found.list, suspicions), cases
+}
+
+// drive searches until nothing makes the search begin again. It also returns the search with what it has learned.
+func (s Search) drive(ctx context.Context, runner Runner, before tally) (*driver, Search) {
+	for {
 		d := newDriver(ctx, s, runner)
-		d.budget.runs, d.extraRuns = runs, runs
+		d.budget.tally, d.extraRuns = before, before.runs
 		err := d.explore()
-		if errors.Is(err, errRoles) {
-			s.hasRoles, err = true, ErrRestart
-		}
-		if !errors.Is(err, ErrRestart) {
+		if !errors.Is(err, ErrRestart) && !errors.Is(err, errRoles) && !errors.Is(err, errModel) {
 			d.found.isFinishing = true
 			err = d.confirmer.resume()
 		}
-		if !errors.Is(err, ErrRestart) {
-			return d.found.list, d.cases()
+		switch {
+		case errors.Is(err, errModel):
+			s.model = d.program.model
+			s.log.rewind()
+		case errors.Is(err, errRoles):
+			s.hasRoles = true
+			s.log.forget()
+		case errors.Is(err, ErrRestart):
+			s.model = nil
+			s.log.forget()
+		default:
+			return d, s
 		}
-		runs = d.budget.runs
+		before = d.budget.tally
 	}
 }
+
+// ComparesRuns reports whether the search needs the [trace.State] of its runs.
+func (s Search) ComparesRuns() bool { return s.Serial || !s.HasInvariant() }
 
 // IsQuick reports whether the search leaves out plans. The replay of one plan does not.
 func (s Search) IsQuick() bool { return s.Quick && s.Only == nil }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -13,6 +14,8 @@ import (
 
 // evidence collects what the phases have returned and what the runs have shown.
 type evidence struct {
+	deployment deployment.Deployment
+
 	figures   map[string]float64
 	coverage  judge.Coverage
 	takeovers takeovers
@@ -32,9 +35,9 @@ type problem struct {
 	why reason
 }
 
-func newEvidence(workers int) *evidence {
+func newEvidence(workers int, d deployment.Deployment) *evidence {
 	coverage := judge.Coverage{Workers: workers, Faults: map[string]int{}}
-	return &evidence{figures: map[string]float64{}, coverage: coverage}
+	return &evidence{deployment: d, figures: map[string]float64{}, coverage: coverage}
 }
 
 func (e *evidence) add(r result) {
@@ -47,6 +50,7 @@ func (e *evidence) add(r result) {
 	c.Expiries += more.Expiries
 	c.Workers, c.Orders = cmp.Or(more.Workers, c.Workers), cmp.Or(more.Orders, c.Orders)
 	c.Complete = c.Complete || more.Complete
+	c.Compared = append(c.Compared, more.Compared...)
 }
 
 // omit notes something that the search has not tested.
@@ -67,7 +71,11 @@ func (e *evidence) addRun(o *outcome) {
 		e.omit(RunRemark, remark)
 	}
 	for _, r := range o.Refusals {
-		e.omit(SideConnection, r.Address)
+		advice := ""
+		if e.deployment.CouldAnswer(r.Address) {
+			advice = ". " + deployment.OutboundAdvice
+		}
+		e.omit(SideConnection, r.Address, advice)
 		e.refused = cmp.Or(e.refused, &r)
 	}
 }
@@ -102,7 +110,7 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 	case b.abandoned && b.isInterrupted():
 		return because(Interrupted)
 	case b.abandoned:
-		return because(BudgetSpent, text.Count(b.runs, "run"))
+		return because(BudgetSpent, text.Count(b.made(), "run"))
 	case found.settleVerdict():
 		return reason{}
 	case e.whyUnproven().isSet():

@@ -4,20 +4,30 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/adapter/virtual"
+	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/tlsproxy"
 )
 
 //go:embed hooks/*.py hooks/*.js hooks/*.rb
 var hookFiles embed.FS
 
-// Hooks are the files through which runtimes report source lines and flush their output.
+// Hooks are the files through which runtimes report source lines, flush their output and trust
+// the servers of the simulation.
 type Hooks struct {
 	dir      string
 	classes  classList
 	goBuilds goBuilds
 	logs     logFiles
+	// authority certifies the servers of the simulation, and trust has the environment variables that make programs
+	// accept it.
+	authority *tlsproxy.Authority
+	trust     []string
 }
 
 // InstallHooks writes them into a new directory.
@@ -26,7 +36,23 @@ func InstallHooks(dir string) (*Hooks, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Hooks{dir: dir}, os.CopyFS(dir, files)
+	if err := os.CopyFS(dir, files); err != nil {
+		return nil, err
+	}
+	h := &Hooks{dir: dir}
+	if h.authority, err = tlsproxy.NewAuthority(); err != nil {
+		return nil, err
+	}
+	h.trust, err = h.authority.Install(dir)
+	return h, err
+}
+
+// acceptTLS is [virtual.Application.AcceptTLS].
+func (h *Hooks) acceptTLS(conn net.Conn, isFirstWrite bool) virtual.TLSSession {
+	if host, ok := runner.AcceptTLS(conn, isFirstWrite); ok {
+		return h.authority.NewSession(host)
+	}
+	return nil
 }
 
 // jvmOptions suit a JVM that lives for a moment. By default ThreadLocalRandom is seeded from the
@@ -42,6 +68,7 @@ func isRuntimeNotice(line string) bool {
 // and are loaded only if locate is set.
 func (h *Hooks) environment(worker int, locate bool) []string {
 	env := []string{"HOLDFAST_PRIVATE=" + h.dir, "HOLDFAST_PYTHON=" + filepath.Join(h.dir, "locate.py")}
+	env = append(env, h.trust...)
 	if !strings.ContainsAny(h.dir, " \t\n") { // RUBYOPT has no quotes
 		env = append(env, appendOption("RUBYOPT", "-r"+filepath.Join(h.dir, "sync.rb")))
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
@@ -39,6 +40,8 @@ type Options struct {
 	Seed     uint64
 	// Redis has the addresses of further simulated servers as the user wrote them, with any passwords.
 	Redis []string
+	// Stubs is the path of the file with the answers to outbound calls, or "".
+	Stubs string `json:",omitempty"`
 	// Scratch is a directory that is removed after the test.
 	Scratch string
 }
@@ -51,7 +54,7 @@ func NewOptions(o options.Options) Options {
 	}
 	return Options{
 		Command: o.Command, Programs: programs, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
-		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, Seed: o.Seed,
+		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, Seed: o.Seed, Stubs: o.Stubs,
 	}
 }
 
@@ -129,6 +132,9 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 			command := NewCommand(text, hooks, servers)
 			*actor, b.programs = command, append(b.programs, command.Program)
 		}
+	}
+	if a.Stubs, err = outbound.ReadStubs(o.Stubs); err != nil {
+		return nil, err
 	}
 	if o.Once != "" {
 		if a.Once, err = regexp.Compile(o.Once); err != nil {

@@ -69,6 +69,9 @@ const (
 	originalVariable = "HOLDFAST_ORIGINAL"
 )
 
+// withoutProxies are the environment variables that make clients ignore the user's proxy.
+var withoutProxies = []string{"no_proxy=*", "NO_PROXY=*"}
+
 // setClocks gives a program that starts at begin the world's time of day. Its monotonic clock
 // goes on where the original's stood, and shows an ordinary uptime: libraries lose precision with
 // one of decades, and a program that confuses the two clocks would get away with it.
@@ -102,6 +105,9 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	}
 	if s.Postgres {
 		env = append(env, deployment.PostgresEnvironment("")...)
+	}
+	if s.Outbound {
+		env = append(env, withoutProxies...)
 	}
 	if p.keepsBeatFile {
 		env = append(env, beatVariable+"="+filepath.Join(s.Dir, "celerybeat-"+s.HostName(worker)))
@@ -156,6 +162,7 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 		},
 		Unfinished: c.SetUnfinished,
 		Listening:  c.Listening,
+		AcceptTLS:  p.hooks.acceptTLS,
 		Examined:   func() { c.Examined(false) },
 		Seeks:      c.SeeksProcess,
 		GoRun:      p.hooks.goBuilds.runner(c.Context),

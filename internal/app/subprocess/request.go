@@ -32,7 +32,8 @@ func (r Request) Start(c *runner.Client) runner.Instance {
 		}
 		reportEnd(c, err)
 	})
-	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()), "no_proxy=*", "NO_PROXY=*")
+	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()))
+	v.Env = append(v.Env, withoutProxies...)
 	v.Env = append(v.Env, fmt.Sprint(workerVariable, "=", c.Arrival()))
 	v.Slot = c.Slot()
 	v.Seed += int64(4*plan.MaxWorkers + c.Arrival() - c.Worker) // other random numbers than any replica's

@@ -13,7 +13,7 @@ const (
 	Redis    Kind = "redis"
 	Postgres Kind = "postgres"
 	MySQL    Kind = "mysql"
-	HTTP     Kind = "http"
+	HTTP     Kind = "http" // also a mail that holdfast has accepted
 	File     Kind = "file"
 )
 
@@ -105,6 +105,8 @@ type Event struct {
 	AllRows bool  `json:",omitempty"`
 	// Rejection is the error code with which a healthy Redis has refused an invalid request, or "".
 	Rejection string `json:",omitempty"`
+	// DefaultAnswer is true if holdfast has answered a call for which the user has no stub.
+	DefaultAnswer bool `json:",omitempty"`
 	// Status is the HTTP status of a response.
 	Status int `json:",omitempty"`
 	// Pause is the length of the pause that begins at a note.

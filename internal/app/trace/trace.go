@@ -51,6 +51,7 @@ type Trace struct {
 	Invariant
 	Program
 	Copies
+	State
 	// Probe is the worker that was started after the others, to test a lock that they left behind.
 	Probe Probe `json:",omitzero"`
 	// Digest identifies everything that happened, with its times.
@@ -140,6 +141,7 @@ type Program struct {
 	Deaf int `json:",omitempty"`
 	// Blocked is true if a request waited for a lock of a database.
 	Blocked bool `json:",omitempty"`
+	Network
 	// Files are the data files that were written outside the run's directory.
 	Files []string `json:",omitempty"`
 	// Constants are the numbers in requests, replies and output that could be mistaken for a process ID.

@@ -45,6 +45,7 @@ type Calibration struct {
 	Jobs []string `json:",omitempty"`
 	// Files are the data files that the program writes outside the run's directory.
 	Files []string `json:",omitempty"`
+	Network
 	// Constants are numbers that the program uses. They are not mistaken for an equal process ID.
 	Constants []int `json:",omitempty"`
 	// Pools are the keys that a repeated setup must leave alone. They may contain secrets.
@@ -59,4 +60,12 @@ type Calibration struct {
 	WorksAfterResponse bool `json:",omitempty"`
 	// Silence is how long a service must make no request for a run to end. 0 means [DefaultSilence].
 	Silence time.Duration `json:",omitempty"`
+}
+
+// Network is what a run finds out about the program's connections only when it is too late. The run is then repeated.
+type Network struct {
+	// RequiresTLS is true if a client of PostgreSQL does not connect without TLS.
+	RequiresTLS bool `json:",omitempty"`
+	// OwnPorts are ports at which the application calls itself before it listens. No stub answers there.
+	OwnPorts []int `json:",omitempty"`
 }

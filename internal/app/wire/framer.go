@@ -81,8 +81,11 @@ func (u Unsupported) Error() string { return string(u) + " is not supported" }
 // Is reports whether the target is [errors.ErrUnsupported].
 func (Unsupported) Is(target error) bool { return target == errors.ErrUnsupported }
 
-// ErrTLS is the error of a client that requires TLS.
-const ErrTLS = Unsupported("TLS")
+// ErrTLS is the error of a client that requires TLS. For PostgreSQL it is ErrPostgresTLS, which the runner can remedy.
+const (
+	ErrTLS         = Unsupported("TLS")
+	ErrPostgresTLS = Unsupported("TLS to PostgreSQL")
+)
 
 // scanner splits a stream into messages whose header has their length.
 type scanner struct {

@@ -97,11 +97,19 @@ func (f *postgresFramer) send(b []byte, out *Output) {
 // startupHeader is the length of a first message up to its parameters.
 const startupHeader = 8
 
+// PostgresGrantsTLS is the reply after which a client begins its handshake.
+const PostgresGrantsTLS = 'S'
+
+// IsPostgresTLSRequest reports whether a message asks PostgreSQL for TLS.
+func IsPostgresTLSRequest(message []byte) bool {
+	return string(message) == "\x00\x00\x00\x08\x04\xd2\x16\x2f"
+}
+
 // start handles a connection's first message. It declines a request for encryption.
 func (f *postgresFramer) start(message []byte, out *Output) error {
-	const tls, gssapi = "\x04\xd2\x16\x2f", "\x04\xd2\x16\x30"
-	if body := string(message[4:]); body == tls || body == gssapi {
-		out.ToClient, f.state.Withheld = append(out.ToClient, 'N'), body == tls
+	const gssapi = "\x04\xd2\x16\x30"
+	if isTLS := IsPostgresTLSRequest(message); isTLS || string(message[4:]) == gssapi {
+		out.ToClient, f.state.Withheld = append(out.ToClient, 'N'), isTLS
 		return nil
 	}
 	f.started, f.current = true, 'Q'

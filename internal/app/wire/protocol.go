@@ -93,7 +93,7 @@ var protocols = []*Protocol{
 		namesSession:   namesMySQLSession,
 	},
 	{
-		Name: HTTP, Title: "HTTP", Schemes: []string{"http"}, Port: "80",
+		Name: HTTP, Title: "HTTP", Schemes: []string{"http", "https"}, Port: "80",
 		newDecoder: func() Decoder { return &http1{} },
 		NewFramer:  func(Server) Framer { return &httpFramer{} },
 	},

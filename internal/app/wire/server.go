@@ -17,6 +17,8 @@ type Server struct {
 	Address string
 	// User, Password and Database are for the connection that looks for lock waits.
 	User, Password, Database string
+	// UsesTLS is true for an HTTP server that expects TLS.
+	UsesTLS bool
 	// Clone, if set, is the database that programs reach in the place of Database.
 	Clone string
 	// Managed is true for holdfast's own PostgreSQL, which answers at the port of Address on every host. Programs

@@ -40,6 +40,8 @@ type Case struct {
 	File string `json:"file,omitempty"`
 	// Findings are the unexpected results, whether or not they fail the case.
 	Findings []Finding `json:"findings,omitempty"`
+	// Suspected is true if the run is a suspicion about an application. It fails nothing, and is in no baseline.
+	Suspected bool `json:"suspected,omitempty"`
 	// Searched is the number of runs of a fault search.
 	Searched int `json:"searched,omitempty"`
 	// Classes is the number of its classes of plans if it has run all of them.
@@ -97,7 +99,7 @@ const calmScenario = "calm"
 
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
-	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil {
+	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil || c.Suspected {
 		return nil
 	}
 	var all []rating

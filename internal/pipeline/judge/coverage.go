@@ -27,6 +27,8 @@ type Coverage struct {
 	// orders of two holders, after the lease of one has ended.
 	Orders   *Orders `json:"orders,omitempty"`
 	Expiries int     `json:"expiries,omitempty"`
+	// Compared describes what the runs were compared by with runs of one worker at a time.
+	Compared []string `json:"compared,omitempty"`
 	// Quick is true if the user has asked for a quick search.
 	Quick bool `json:"quick,omitempty"`
 	// Complete is true if all plans of the search, or of its shard, were run.
@@ -81,7 +83,7 @@ func (r *Report) Coverage() *Coverage {
 		if sum == nil {
 			sum = &Coverage{Workers: c.Workers, Locks: c.Locks, OtherKeys: c.OtherKeys, Requests: c.Requests, Faults: map[string]int{}}
 		}
-		sum.Programs = c.Programs
+		sum.Programs, sum.Compared = c.Programs, appendNew(sum.Compared, c.Compared...)
 		sum.Quick = sum.Quick || c.Quick
 		sum.Missed += c.Missed
 		sum.Pairs += c.Pairs

@@ -86,6 +86,8 @@ type Report struct {
 	Counts      map[Status]int `json:"counts"`
 	// Defects has one entry per cause, bugs first.
 	Defects []Defect `json:"defects,omitempty"`
+	// Suspicions has one entry per cause of the cases that are suspected.
+	Suspicions []Defect `json:"suspicions,omitempty"`
 	// NotTested lists what the suite could not test or left out.
 	NotTested []Gap `json:"not_tested,omitempty"`
 	// Findings has one entry per baseline identity, new ones first.
@@ -104,7 +106,7 @@ func (r *Report) Evaluate() {
 	slices.SortFunc(r.Cases, CompareCases)
 	r.Counts = map[Status]int{CaseFailed: 0, CaseError: 0, CaseUnknown: 0, CaseSkipped: 0, CaseKnown: 0, CasePassed: 0}
 	rated := make([][]rating, len(r.Cases))
-	var defects []Defect
+	var defects, suspicions []Defect
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		rated[i] = r.evaluate(c)
@@ -113,8 +115,9 @@ func (r *Report) Evaluate() {
 			c.Picture = nil
 		}
 		defects = append(defects, defectsOf(c, rated[i])...)
+		suspicions = append(suspicions, c.Suspicions()...)
 	}
-	r.Defects = mergeDefects(defects)
+	r.Defects, r.Suspicions = mergeDefects(defects), mergeDefects(suspicions)
 	r.collectFindings(rated)
 	r.collectGaps()
 	r.compareBaseline()

@@ -64,7 +64,7 @@ func showCause(f *facts.Facts) (lines []string) {
 			return []string{"unknown: the clocks meet at " + Event(f, event)}
 		}
 		lines = []string{"cause: none"}
-		for _, remark := range causes.Suspicions(f) {
+		for _, remark := range causes.PossibleLocks(f) {
 			lines = append(lines, wrap("not tested: "+remark)...)
 		}
 		return lines

@@ -121,6 +121,14 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   topology?: 'replicated' | 'sentinel' | 'cluster'
   /** The same as failOn: 'limit'. */
   fenced?: boolean
+  /** Answers HTTP, HTTPS and SMTP to any host inside the simulation. */
+  outbound?: boolean
+  /** A file of WireMock mappings with those answers. It implies outbound. */
+  stubs?: string
+  /** Requires that no effect happens more often, and no update is lost, than with one worker at a time. */
+  serial?: boolean
+  /** Regular expressions for the keys, tables, files, lines and calls that may differ from that. */
+  serialIgnore?: string[]
   /** Runs only the plans that find nearly all bugs. With a budget, further plans follow until it is spent. */
   quick?: boolean
   /** The limit of the runs that search the orders of requests. Default: 60. */

@@ -109,6 +109,26 @@ public final class App extends Options<App> {
         return flag("once", regex);
     }
 
+    /** Fails the test if an effect happens more often, or an update is lost, than with one worker at a time. */
+    public App serial() {
+        return flag("serial", true);
+    }
+
+    /** Lets the keys, tables, files, lines and calls that match a regular expression differ from such runs. */
+    public App serialIgnore(String... regexes) {
+        return flag("serial-ignore", List.of(regexes));
+    }
+
+    /** Answers HTTP, HTTPS and SMTP to any host inside the simulation. */
+    public App outbound() {
+        return flag("outbound", true);
+    }
+
+    /** Is like {@link #outbound}, with the answers from a file of WireMock mappings. */
+    public App stubs(String path) {
+        return flag("stubs", path);
+    }
+
     /** Sets the number of copies of the worker. */
     public App workers(int workers) {
         return flag("workers", workers);

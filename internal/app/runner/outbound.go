@@ -1,0 +1,91 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// newProvider returns nil unless the run answers calls to other services.
+func (r *run) newProvider() *outbound.Provider {
+	if !r.setting.Outbound {
+		return nil
+	}
+	return outbound.NewProvider(r.app.Stubs, func(address string) (net.Conn, error) {
+		conn, _, err := r.realServers().Dial(address) // the front end has made sure that the user has named it
+		return conn, err
+	})
+}
+
+// dialProvider returns nil unless the run answers for the service at an address. It never answers the check or a
+// request command, which would take a stub for the application. On this machine it answers only workers.
+func (c *Client) dialProvider(address string) *tap {
+	r := c.run
+	host, text, _ := net.SplitHostPort(address)
+	port, _ := strconv.Atoi(text)
+	mayCall := c.isWorker() || (c.isSetup && !isLocal(host))
+	isOwn := isLocal(host) && slices.Contains(c.OwnPorts, port)
+	if r.provider == nil || !mayCall || isOwn || deployment.LooksLikeStore(address) {
+		return nil
+	}
+	t := &tap{client: c, kind: trace.HTTP, dialed: address}
+	if t.service = r.provider.Dial(address, callObserver{t}); t.service == nil {
+		return nil
+	}
+	t.Conn, t.decoder = t.service, t.service
+	if isLocal(host) {
+		r.locked(func() { r.stubbedPorts = appendNew(r.stubbedPorts, port) })
+	}
+	return t
+}
+
+// reclaimPort repeats the run if a stub has answered for a port on which the application itself now listens. The
+// caller holds the mutex.
+func (r *run) reclaimPort(port int) {
+	if slices.Contains(r.stubbedPorts, port) {
+		r.OwnPorts = appendNew(slices.Clip(r.OwnPorts), port)
+		r.restart.Store(true)
+	}
+}
+
+// callObserver records the calls on one connection.
+type callObserver struct{ tap *tap }
+
+// Called lets the invariant see a call that takes effect, as if the worker had printed it.
+func (o callObserver) Called(call *outbound.Call) func(outbound.Result) {
+	c, r, event := o.tap.client, o.tap.client.run, int(o.tap.latest.Load())
+	if !c.isWorker() {
+		return func(outbound.Result) {}
+	}
+	line := printedLine{client: c, at: r.now(), event: event, text: call.Line(), call: call}
+	return func(result outbound.Result) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		e := &r.Events[event]
+		e.DefaultAnswer, e.NoEffect = result.IsDefault, e.Write && !result.HasEffect
+		if result.HasEffect {
+			r.printed = append(r.printed, line)
+		}
+		if host, _, _ := net.SplitHostPort(o.tap.dialed); result.IsReplayed {
+			const assumption = "whether %s honors idempotency keys: holdfast assumes that it does, " +
+				"and has given a repeated key the stored answer"
+			r.remark(r.app.redact(fmt.Sprintf(assumption, host)))
+		}
+	}
+}
+
+// Failed treats a connection with another protocol as refused.
+func (o callObserver) Failed(err error) {
+	c, address := o.tap.client, o.tap.dialed
+	if errors.Is(err, outbound.ErrOtherProtocol) {
+		c.Refused(address)
+	} else {
+		c.Unknown(fmt.Sprintf("the program's call to %s cannot be answered: %v", address, err))
+	}
+}

@@ -1,0 +1,52 @@
+package runner
+
+import (
+	"errors"
+	"net"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+)
+
+// An actor's TLS ends before its tap, which sees only plain text. Redis and HTTP accept a handshake in place of the
+// first request. PostgreSQL declines one until a client has shown that it requires TLS, because most clients only
+// prefer it, and would pay for it in every run.
+
+// AcceptTLS reports whether a client may begin a handshake on a connection of [Client.Dial], and returns the host
+// that it has dialed.
+func AcceptTLS(conn net.Conn, isFirstWrite bool) (host string, ok bool) {
+	t, ok := conn.(*tap)
+	if !ok || t.dialed == "" { // another worker has its own certificate
+		return "", false
+	}
+	host, _, _ = net.SplitHostPort(t.dialed)
+	if t.service != nil {
+		return host, t.service.StartTLS(isFirstWrite)
+	}
+	return host, isFirstWrite || t.isNegotiating.Swap(false)
+}
+
+// noteNegotiation is called with each write, and notes a request for TLS that is to be granted.
+func (t *tap) noteNegotiation(b []byte) {
+	t.isNegotiating.Store(t.kind == trace.Postgres && t.client.RequiresTLS && wire.IsPostgresTLSRequest(b))
+}
+
+// grantTLS changes the reply to such a request, which the connection to the server always declines.
+func (t *tap) grantTLS(reply []byte) {
+	if len(reply) == 1 && t.isNegotiating.Load() {
+		reply[0] = wire.PostgresGrantsTLS
+	}
+}
+
+// reviewTLS repeats a run in which PostgreSQL has declined a client that requires TLS. It returns any other failure of
+// the real servers. The caller holds the mutex.
+func (r *run) reviewTLS(failed error) error {
+	if !errors.Is(failed, wire.ErrPostgresTLS) {
+		return failed
+	}
+	if !r.RequiresTLS {
+		r.RequiresTLS = true
+		r.restart.Store(true)
+	}
+	return nil
+}

@@ -1,0 +1,64 @@
+package search
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A call without a stub gets a default answer. That suits a webhook, but a program that reads the answer takes a path
+// which it never takes in production, and must neither pass nor be accused for it.
+
+func hasDefaultAnswer(e *trace.Event) bool { return e.DefaultAnswer }
+
+// requireStubs ends the search if one worker alone fails after a default answer.
+func (c *calibration) requireStubs() (r result, _ error) {
+	var calls []string
+	for _, o := range slices.Concat([]*outcome{c.alone}, c.otherCommands) {
+		if call, ok := c.callBeforeFailure(o); ok {
+			stub := outbound.ExampleStub(call.Shown)
+			return result{unproven: because(MissingStub, call.Shown, describeExit(o.Trace, call.Worker), stub)}, errStop
+		}
+		for i := range o.Events {
+			if e := &o.Events[i]; e.DefaultAnswer && !slices.Contains(calls, e.Shown) {
+				calls = append(calls, e.Shown)
+			}
+		}
+	}
+	if len(calls) > 0 {
+		r.omit(DefaultAnswers, strings.Join(calls[:min(len(calls), 3)], ", "))
+	}
+	return r, nil
+}
+
+// callBeforeFailure returns the last call with a default answer before the first failure in the run of one worker.
+func (c *calibration) callBeforeFailure(o *outcome) (call *trace.Event, hasFailed bool) {
+	for i := range o.Events {
+		e := &o.Events[i]
+		isError := e.Got(trace.Exception) || (e.Kind == trace.Response && e.Status >= http.StatusInternalServerError)
+		switch {
+		case e.DefaultAnswer:
+			call = e
+		case isError && call != nil && call.Worker == e.Worker:
+			return call, true
+		}
+	}
+	if call == nil {
+		return nil, false
+	}
+	needsOthers := c.profile.Needed > 1 || o != c.alone
+	return call, o.Exit(call.Worker).Status != 0 || (o.IsBroken() && !needsOthers)
+}
+
+// mentionDefaultAnswer tells the reader of a finding, which may be nil, about an answer that may be its cause.
+func mentionDefaultAnswer(f *finding.Finding, o *outcome) {
+	if i := o.Find(hasDefaultAnswer); f != nil && i >= 0 && lacksGuard(o) {
+		const note = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
+		f.Run.Checks[0].Violations[0].Summary += fmt.Sprintf(note, o.Events[i].Shown)
+	}
+}

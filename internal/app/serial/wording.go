@@ -1,0 +1,120 @@
+package serial
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+const maxShown = 100
+
+// describe names what an item belongs to, such as "the key stock".
+func describe(it item) string {
+	switch {
+	case it.Kind == trace.RowItem:
+		return "the table " + format.Shorten(it.Name, maxShown)
+	case it.isData():
+		return fmt.Sprintf("the %s %s", it.Kind, format.Shorten(it.Name, maxShown))
+	}
+	return quote(it)
+}
+
+// quote describes one item.
+func quote(it item) string {
+	noun := string(it.Kind)
+	switch {
+	case it.Kind == trace.RowItem && it.Shown == it.Name:
+		return "a row of " + it.Name
+	case it.Kind == trace.StatusItem:
+		return "the response " + strings.TrimPrefix(it.Shown, "responds ")
+	case it.Kind == trace.KeyItem, it.Kind == trace.FileItem:
+		noun = "entry"
+	}
+	return fmt.Sprintf("the %s %q", noun, format.Shorten(it.Shown, maxShown))
+}
+
+// describeContents describes a lost update. At least one of the lists has an item.
+func describeContents(writes string, got, want []item) string {
+	const maxItems = 3
+	onlyIn := func(items, others []item) string {
+		var texts []string
+		for _, it := range items {
+			isShared := slices.ContainsFunc(others, func(other item) bool { return other.Shown == it.Shown })
+			if !isShared && len(texts) < maxItems {
+				texts = append(texts, strconv.Quote(it.Shown))
+			}
+		}
+		return strings.Join(texts, ", ")
+	}
+	object, left, expected := describe(slices.Concat(got, want)[0]), onlyIn(got, want), onlyIn(want, got)
+	switch {
+	case left != "" && expected != "":
+		return fmt.Sprintf("%s leave %s; with one worker at a time, %s", writes, left, expected)
+	case expected != "":
+		return fmt.Sprintf("after %s, %s lacks %s, which it has with one worker at a time", writes, object, expected)
+	}
+	return fmt.Sprintf("after %s, %s has other contents than with one worker at a time", writes, object)
+}
+
+// advice returns the option that settles what the user intends.
+func (d *difference) advice(isRequired bool) string {
+	switch it := d.items[0]; {
+	case isRequired && it.isData():
+		return "If that may differ, add: --serial-ignore " + inQuotes("^"+patternOf(it.Name, nil)+"$")
+	case isRequired:
+		return "If that may differ, add: --serial-ignore " + inQuotes(patternOf(it.Shown, nil))
+	case d.once != "":
+		return "To require that, add: --once " + inQuotes(d.once)
+	}
+	return "To require that, add: --serial"
+}
+
+// onceFor returns the value of --once that forbids a second item like this one, or "" if serial runs have several. If
+// byIdentity is true, items with other values may follow.
+func (m *Model) onceFor(it item, serialCount int, byIdentity bool) string {
+	isRecordedCall := it.Kind == trace.CallItem && !strings.Contains(it.Shown, " /") // only those name their host
+	if serialCount > 1 || (it.Kind != trace.LineItem && !isRecordedCall) {
+		return ""
+	}
+	endsAt := func(i int) bool { return !byIdentity || i >= len(it.values) || m.isAccidental(it, it.values[i]) }
+	hasContent := it.Text != it.Shown && it.Kind == trace.CallItem
+	isOnlyCall := bound(m.runs, it.shape, all) == 1
+	isAccidental := func(v value) bool { return m.isAccidental(it, v) }
+	switch {
+	case !hasContent || isOnlyCall:
+		return patternOf(it.Shown, endsAt)
+	case !slices.ContainsFunc(it.values, isAccidental): // only the body tells the calls apart
+		return patternOf(it.Shown, nil) + ".*"
+	}
+	return ""
+}
+
+// patternOf returns a regular expression for the texts that differ from a text only in their values. If endsAt is not
+// nil, the expression covers only the longest stretch without a value for whose position endsAt is true.
+func patternOf(text string, endsAt func(position int) bool) string {
+	var longest, stretch string
+	words := anyValue.Split(text, -1)
+	for i, between := range words {
+		stretch += strings.ReplaceAll(regexp.QuoteMeta(between), `\*\*\*`, `\S+`)
+		hasValue := i < len(words)-1
+		isEnd := !hasValue || (endsAt != nil && endsAt(i))
+		if !isEnd {
+			stretch += `\S+`
+		}
+		if len(stretch) > len(longest) {
+			longest = stretch
+		}
+		if isEnd {
+			stretch = ""
+		}
+	}
+	return strings.TrimSpace(longest)
+}
+
+// inQuotes quotes a regular expression for a shell.
+func inQuotes(pattern string) string { return "'" + strings.ReplaceAll(pattern, "'", ".") + "'" }
