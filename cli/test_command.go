@@ -39,12 +39,16 @@ against a simulated Redis at $REDIS_URL or localhost:6379. Each run injects one 
 one request: a pause, a lost message or connection, a slow call, a crash, SIGTERM, an outage
 or a failover. Further runs try the orders of requests, and faults in recovery code.
 
-Your invariant judges each run: the exit code of --check, or text matching --once that is
-printed twice. A broken invariant is a bug, unless no lock could have prevented it. That is
-a design limit, and fails the test only with --fail-on limit. A pass needs evidence: a
-holder finished its work, the workers changed what the invariant reads and competed for it,
-and the faults took effect. Otherwise the result is unknown. Without an invariant, only the
-locking is judged.
+Your invariant judges each run: the exit code of --check, text matching --once that is
+printed twice, or with --serial, the results of one worker at a time. A broken invariant is
+a bug, unless no lock could have prevented it. That is a design limit, and fails the test
+only with --fail-on limit. A pass needs evidence: a holder finished its work, the workers
+changed what the invariant reads and competed for it, and the faults took effect. Otherwise
+the result is unknown. Without an invariant, only the locking is judged, and what --serial
+would find is a suspicion, which fails nothing. See docs/how-to/serial.md.
+
+With --outbound, holdfast answers HTTP, HTTPS and SMTP to any host, as --stubs says. The
+calls get faults, and the invariant sees them. See docs/how-to/outbound.md.
 
 With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
 port, the command runs against it with $PORT set. Its output counts as the worker's.
@@ -78,6 +82,7 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
   holdfast test --migrate 'python3 manage.py migrate' --check ./check.sh -- python3 worker.py
   holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
   holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start
+  holdfast test --outbound --serial --request 'curl -s -X POST localhost:$PORT/orders/7/pay' -- npm start
   holdfast test --procfile Procfile --scale worker=3 --request ./pay.sh --once 'sent receipt \d+'
   holdfast test --redis r1:6379 --redis r2:6379 --redis r3:6379 --check ./check.sh -- node redlock.js
   holdfast test --topology sentinel --check 'python3 check.py' -- python3 worker.py

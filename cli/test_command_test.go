@@ -216,7 +216,7 @@ func TestWhatCannotBeTestedIsNoPass(t *testing.T) {
 		"no invariant":      {[]string{"--fenced", "--", "true"}, exitUsage, "", "--check"},
 		"a bad expression":  {[]string{"--once", "(", "--", "true"}, exitUsage, "", "--once"},
 		"a quoted command":  {[]string{"--once", "x", "--", "python3 worker.py"}, exitUsage, "", ""},
-		"TLS":               {python("pass", "--once", "x", "--real", "https://127.0.0.1"), exitUsage, "", "TLS"},
+		"a mail server":     {python("pass", "--real", "smtp://127.0.0.1"), exitUsage, "", "--outbound"},
 		"a bad plan":        {[]string{"--once", "x", "--plan", "soon", "--", "true"}, exitUsage, "", "soon"},
 	} {
 		t.Run(name, func(t *testing.T) { c.verify(t, t.TempDir(), env) })

@@ -73,7 +73,7 @@ func TestRedisOption(t *testing.T) {
 		}
 	}
 	for _, section := range []string{
-		"redis: rediss://:hunter2@a", "redis: redis://a,redis://:hunter2@b", "redis: app:hunter2@a:1",
+		"redis: redis://a,redis://:hunter2@b", "redis: app:hunter2@a:1",
 		"redis: redis://app:12/hunter2@a", "redis: postgres://a", "redis: ['6380']", "redis: [a, '']",
 		"redis: a:65536", "redis: [a, b, c, d, e, f, g, h]", "redis: a:80\n  real: http://a",
 		"real: redis://:hunter2@localhost:6380/",

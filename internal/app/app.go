@@ -9,6 +9,7 @@
 //	causes    decides whether a run has failed, and why
 //	schedule  selects the steps that show the cause
 //	finding   makes the results that reports print and store
+//	serial    compares a run with runs of one worker at a time
 //	search    chooses the plans, confirms failures, and weighs the evidence for a pass
 //	copies    saves the startup of most runs, without changing them
 //

@@ -22,7 +22,7 @@ func TestParse(t *testing.T) {
 		}
 	}
 	for _, text := range []string{
-		"https://u:hunter2@h", "redis://:hunter2@h", "h:5432", "host=h password=hunter2", "postgres://u:hunter2@/db",
+		"smtp://u:hunter2@h", "redis://:hunter2@h", "h:5432", "host=h password=hunter2", "postgres://u:hunter2@/db",
 		"postgres://u:hunter2@h:x", "postgres://u:hunter2%@h", "postgres://u:hunter2@h:65536", "http://h:0",
 	} {
 		if _, err := Parse(text); err == nil || strings.Contains(err.Error(), "hunter2") {

@@ -86,7 +86,7 @@ type reply struct {
 	isPending bool
 }
 
-// Dial returns a connection to the service at an address, or nil if the address has turned out to have another protocol.
+// Dial returns a connection to the service at an address, or nil if that has turned out to have another protocol.
 func (p *Provider) Dial(address string, o Observer) *Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -208,7 +208,8 @@ var wording = map[judge.Reason]string{
 		"a run that was to rule the limit out had no verdict",
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause",
-	SideConnection: "what the program does with %s: that was not named with --real, so connections to it were refused%s",
+	SideConnection: "what the program does with %s: that was not named with --real, " +
+		"so connections to it were refused%s",
 	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
 		"the length of such a lease is not known, so the pauses may be shorter",
 	OtherPlans: "any other fault or order: --plan runs only this one. Leave it out for a search",

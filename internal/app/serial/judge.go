@@ -26,8 +26,9 @@ func (m *Model) Judge(t *trace.Trace, isRequired bool) *trace.Trace {
 	case t.Probed || t.Unknown != "" || t.Error != "":
 		return &judged
 	case !t.Observed:
-		judged.Unknown = fmt.Sprintf("a run has left more than %d keys, rows and lines, which are too many to compare. "+
-			"Give the program less data, or use --check in place of --serial", trace.MaxItems)
+		judged.Unknown = fmt.Sprintf("a run has left more than %d keys, rows and lines, "+
+			"which are too many to compare. Give the program less data, or use --check in place of --serial",
+			trace.MaxItems)
 		return &judged
 	}
 	r := m.resultOf(t)

@@ -114,7 +114,8 @@ func (m *Model) learnValues(singles []reference, varied result) {
 			at, texts, others := position{shape, name}, column(items, name), column(varied.items[shape], name)
 			m.varies[at] = !slices.Equal(texts, others)
 			if m.loops { // one run may get through more periods than the other
-				m.varies[at] = !slices.ContainsFunc(texts, func(text string) bool { return slices.Contains(others, text) })
+				recurs := func(text string) bool { return slices.Contains(others, text) }
+				m.varies[at] = !slices.ContainsFunc(texts, recurs)
 			}
 			isNoName := func(r reference) bool { return !endInNumber(column(r.items[shape], name), r.order[0]) }
 			m.namesWorker[at] = len(singles) > 1 && !slices.ContainsFunc(singles, isNoName)

@@ -39,7 +39,8 @@ func (m *Model) isLimited(shape string, counted selection) bool {
 	var singles []reference
 	workers := 0
 	for _, r := range m.runs {
-		if workers = max(workers, len(r.order)); len(r.order) == 1 {
+		workers = max(workers, len(r.order))
+		if len(r.order) == 1 {
 			singles = append(singles, r)
 		}
 	}

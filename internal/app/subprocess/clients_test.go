@@ -210,8 +210,7 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 	local := listenPacket(t, "unixgram", "@holdfast-test-metrics-"+strconv.Itoa(os.Getpid()))
 	for _, c := range []struct{ call, server, reason string }{
 		{"listen", "POSTGRES", "LISTEN inside a function is not supported"},
-		{"postgres_tls", "POSTGRES", "TLS is not supported"},
-		{"redis_tls", "", "it uses TLS"},
+		{"redis_tls", "", "the authority in $SSL_CERT_FILE"},
 		{"load_data", "MYSQL", "LOAD DATA LOCAL is not supported"},
 		{"flood", "", "more than 256 MiB"},
 		{"output", "", "16 MiB in a run"},

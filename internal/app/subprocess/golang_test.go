@@ -239,9 +239,7 @@ func TestGoClients(t *testing.T) {
 		wantPrinted(t, build(t, withServers(t, "", "query")), []string{"42"})
 	})
 	t.Run("pgx requires TLS", func(t *testing.T) {
-		o := withServers(t, "?sslmode=require", "query")
-		o.Check = "POSTGRES=" + o.Real[0] + " " + program + " query" // this one's second dial excuses no other refusal
-		wantUnknown(t, o, "TLS is not supported")
+		wantPrinted(t, build(t, withServers(t, "?sslmode=require", "query")), []string{"42"})
 	})
 	t.Run("a setup that cannot be followed runs in real time", func(t *testing.T) {
 		o := withServers(t, "", "query")

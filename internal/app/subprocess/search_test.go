@@ -292,7 +292,6 @@ func TestAdviceAppliesToTheCase(t *testing.T) {
 	runCases(t, map[string]searchCase{
 		"a second Redis":         advice(searchCase{worker: connect(6380)}, "--redis 127.0.0.1:6380", "--real"),
 		"Redis at an odd port":   advice(searchCase{worker: connect(9)}, "--redis 127.0.0.1:9", "--real"),
-		"TLS to Redis":           advice(searchCase{worker: "import socket, ssl\nssl.SSLContext().wrap_socket(socket.create_connection(('127.0.0.1', 6379)))"}, "TLS"),
 		"a database":             advice(searchCase{worker: connect(5432)}, "--real"),
 		"a command of the setup": advice(searchCase{worker: sendsOnce, setup: `redis-cli -e -u $REDIS_URL function list`}, "--server redis-server"),
 	})

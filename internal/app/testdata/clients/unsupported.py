@@ -14,11 +14,6 @@ def listen() -> None:
     next(db.notifies())
 
 
-def postgres_tls() -> None:
-    import psycopg
-    psycopg.connect(os.environ["POSTGRES"], sslmode="require")
-
-
 def redis_tls() -> None:
     import ssl
     ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(connect("REDIS_URL"), server_hostname="redis")

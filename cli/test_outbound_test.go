@@ -1,0 +1,137 @@
+//go:build integration && linux
+
+package cli
+
+import (
+	"encoding/json"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+const outboundPrograms = "../internal/app/testdata/outbound"
+
+// testOutbound runs holdfast test with two workers, and with the libraries of the client tests.
+func testOutbound(t *testing.T, env []string, args ...string) result {
+	t.Helper()
+	lib, _ := filepath.Abs("../internal/app/testdata/clients/lib")
+	_, err := os.Stat(lib)
+	needs.Met(t, err)
+	env = slices.Concat(needApplications(t), []string{"PYTHONPATH=" + lib}, env)
+	return testIn(t, outboundPrograms, env, slices.Concat([]string{"--quiet", "--workers", "2"}, args)...)
+}
+
+func TestOutbound(t *testing.T) {
+	const together, lostCharge = "--plan=0s,0s/1m", "--plan=0s,1s/3m/w1/lose-reply/3/0s"
+	t.Run("a lost reply", func(t *testing.T) {
+		out := t.TempDir()
+		flags := []string{"--out", out, "--stubs", "stubs.json", "--once", "POST pay.test/charges.*", lostCharge, "--"}
+		testOutbound(t, nil, append(flags, "python3", "charge.py", "broken")...).
+			want(t, reports.ExitViolation, "POST pay.test/charges -> 200", "charge.py:16", "took effect twice").
+			lacks(t, "hunter2")
+		stored, err := finding.Read(os.OpenFile, filepath.Join(out, "test", "charge.py", "interrupted.json"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored.Code = nil // the program has the secret in its source
+		if text, _ := json.Marshal(stored); strings.Contains(string(text), "hunter2") {
+			t.Errorf("the stored finding has a secret: %s", text)
+		}
+		testOutbound(t, nil, append(flags, "python3", "charge.py", "fixed")...).
+			want(t, reports.ExitExpected, "honors idempotency keys")
+	})
+	t.Run("a missing stub, and no connection to an unnamed server", func(t *testing.T) {
+		var connections atomic.Int32
+		server := httptest.NewUnstartedServer(http.NotFoundHandler())
+		server.Config.ConnState = func(net.Conn, http.ConnState) { connections.Add(1) }
+		server.Start()
+		defer server.Close()
+		testOutbound(t, []string{"PROVIDER=" + server.URL}, "--outbound", "--", "python3", "charge.py", "fixed").
+			want(t, reports.ExitUnknown, "KeyError", `"/charges"},`, "--stubs")
+		if n := connections.Load(); n > 0 {
+			t.Errorf("the server has seen %d changes of a connection", n)
+		}
+	})
+	t.Run("a mock", func(t *testing.T) {
+		mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write([]byte(`{"id": "mocked"}`))
+		}))
+		defer mock.Close()
+		stubs := filepath.Join(t.TempDir(), "stubs.yaml")
+		put(t, stubs, "response: {proxyBaseUrl: '"+mock.URL+"'}")
+		args := []string{"--stubs", stubs, "--serial", lostCharge, "--", "python3", "charge.py", "broken"}
+		testOutbound(t, nil, args...).want(t, exitUsage, "--real")
+		testOutbound(t, nil, append([]string{"--real", mock.URL}, args...)...).
+			want(t, reports.ExitViolation, "SET paid:7 mocked")
+	})
+	t.Run("without the flag", func(t *testing.T) {
+		testOutbound(t, nil, "--", "python3", "mail.py", "ssl").want(t, reports.ExitUnknown, "--outbound")
+	})
+	const mail, ping = "MAIL ann@mail.test Subject: Receipt 7", "POST partner.test/pings"
+	for name, command := range map[string][]string{
+		"STARTTLS":      {mail, "python3", "mail.py", "starttls"},
+		"SMTP over TLS": {mail, "python3", "mail.py", "ssl"},
+		"node":          {ping, "node", "-e", `fetch("https://partner.test/pings", {method: "POST"})`},
+		"curl":          {ping, "curl", "-s", "-d7", "https://partner.test/pings"},
+		"Java":          {ping, "java", "Ping.java"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			needs.Programs(t, command[1])
+			flags := []string{"--outbound", "--once", command[0], together, "--"}
+			testOutbound(t, nil, append(flags, command[1:]...)...).want(t, reports.ExitViolation, "took effect twice")
+		})
+	}
+}
+
+func TestPostgresWithTLS(t *testing.T) {
+	const requiresTLS = `export PGSSLMODE=require; psql -Xc '\conninfo' | grep -q SSL || exit 1; `
+	flags := []string{"--workers", "2", "--serial", "--migrate", createCounter, "--plan=0s,0s/10s", "--", "sh", "-c"}
+	testIn(t, applications, needPostgres(t), append(flags, requiresTLS+drawTicket)...).
+		want(t, reports.ExitViolation, "no-common-lock", "counter")
+}
+
+// testSeats tests a variant of a service with requests that arrive together.
+func testSeats(t *testing.T, env []string, variant string, flags ...string) result {
+	t.Helper()
+	needs.Programs(t, "curl")
+	request := []string{"--request", "curl -s -X POST localhost:$PORT/seats/7", "--plan=0s,0s/45s"}
+	return testOutbound(t, env, slices.Concat(flags, request, []string{"--", "python3", "seats.py", variant})...)
+}
+
+// A later Go may ignore the setting that makes handshakes repeatable. The user's GODEBUG has the same effect.
+func TestVerdictsStayIfHandshakesDiffer(t *testing.T) {
+	env := []string{"GODEBUG=cryptocustomrand=0"}
+	testSeats(t, env, "broken", "--serial").want(t, reports.ExitViolation, "stale-read", "--serial-ignore")
+	testSeats(t, env, "fixed", "--serial").want(t, reports.ExitExpected, "200")
+}
+
+func TestSuspicionsFailNothing(t *testing.T) {
+	dir := t.TempDir()
+	result, junit := filepath.Join(dir, "result.json"), filepath.Join(dir, "junit.xml")
+	testSeats(t, []string{"GITHUB_ACTIONS=true"}, "broken", "--json", result, "--junit", junit, "--out", dir).
+		want(t, reports.ExitExpected, "1 suspicion", "SUSPECT", "add: --serial", "::warning file=seats.py,line=20").
+		lacks(t, "::error")
+	var report judge.Report
+	text, _ := os.ReadFile(result)
+	if err := json.Unmarshal(text, &report); err != nil || len(report.Suspicions) != 1 || len(report.Findings) > 0 {
+		t.Fatalf("%v: %s", err, text)
+	}
+	if page, _ := os.ReadFile(report.Suspicions[0].Timeline); !strings.Contains(string(page), "SUSPECT") {
+		t.Errorf("the page %q is missing, or shows no suspicion", report.Suspicions[0].Timeline)
+	}
+	if xml, _ := os.ReadFile(junit); !strings.Contains(string(xml), "SUSPECT") || strings.Contains(string(xml), "<failure") {
+		t.Errorf("got %s", xml)
+	}
+	testSeats(t, nil, "broken", "--serial-ignore", "responds|seat").want(t, reports.ExitExpected).lacks(t, "SUSPECT")
+}

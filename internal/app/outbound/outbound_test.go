@@ -1,0 +1,183 @@
+package outbound
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// transcript is what has happened on the connections of a provider.
+type transcript struct {
+	// effects has the lines of the calls that took effect, and summaries what a report shows of all calls.
+	effects, summaries []string
+	replies            string
+	err                error
+}
+
+func (tr *transcript) Called(c *Call) func(Result) {
+	tr.summaries = append(tr.summaries, c.Summary())
+	return func(r Result) {
+		if r.HasEffect {
+			tr.effects = append(tr.effects, c.Line())
+		}
+	}
+}
+
+func (tr *transcript) Failed(err error) { tr.err = err }
+
+// converse sends a text to an address in pieces of a size.
+func converse(t *testing.T, stubs Stubs, address, text string, size int) (tr transcript) {
+	synctest.Test(t, func(*testing.T) {
+		noMock := func(string) (net.Conn, error) { return nil, errors.New("refused") }
+		c := NewProvider(stubs, noMock).Dial(address, &tr)
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			replies, _ := io.ReadAll(c)
+			tr.replies = string(replies)
+		}()
+		for piece := range slices.Chunk([]byte(text), size) {
+			c.Request(piece)
+			_, _ = c.Write(piece)
+		}
+		time.Sleep(2 * time.Hour)
+		_ = c.Close()
+		<-done
+	})
+	return tr
+}
+
+func post(path, body string, headers ...string) string {
+	headers = append(headers, "Host: pay.test", fmt.Sprint("Content-Length: ", len(body)))
+	return fmt.Sprintf("POST %s HTTP/1.1\r\n%s\r\n\r\n%s", path, strings.Join(headers, "\r\n"), body)
+}
+
+const (
+	testStubs = `
+mappings:
+  - request: {method: POST, host: pay.test, urlPath: /charges, bodyPatterns: [{contains: stolen}]}
+    response: {status: 402}
+  - request: {method: POST, urlPath: /charges}
+    response: {jsonBody: {id: "ch_{{call}}"}}
+  - request: {urlPathPattern: /token/.*}
+    response: {body: granted}
+    metadata: {read: true}
+`
+	testMail = "EHLO shop\r\nAUTH LOGIN\r\nc2hvcA==\r\naHVudGVyMg==\r\nMAIL FROM:<shop@shop.test>\r\n" +
+		"RCPT TO:<ann@mail.test>\r\nDATA\r\nSubject: =?utf-8?q?Re=C3=A7u_7?=\r\n\r\n..Thanks\r\n.\r\nQUIT\r\n"
+	web, mailServer = "pay.test:443", "smtp.test:587"
+)
+
+func TestCalls(t *testing.T) {
+	stubs, err := ParseStubs([]byte(testStubs))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const key, chunked = "Idempotency-Key: k", "POST /a HTTP/1.1\r\nHost: pay.test\r\nTransfer-Encoding: chunked\r\n\r\n"
+	for name, c := range map[string]struct{ address, sent, effects, replies string }{
+		"no stub":      {web, post("/hooks?to=7", "paid"), "POST pay.test/hooks to=7 paid", "\r\n\r\n{}"},
+		"chunks":       {web, chunked + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n", "POST pay.test/a abc", "200 OK"},
+		"a GET":        {web, "GET / HTTP/1.1\r\nHost: pay.test\r\n\r\n", "", "200 OK"},
+		"a read":       {web, post("/token/7", ""), "", "granted"},
+		"an error":     {web, post("/charges", "stolen"), "", "402"},
+		"a mail":       {mailServer, testMail, "MAIL ann@mail.test Subject: Reçu 7", "250 Queued"},
+		"another port": {"pay.test:9000", post("/a", ""), "POST pay.test/a", "200 OK"},
+		"a repetition": {
+			web, post("/charges", "7") + post("/charges", "7"), "POST pay.test/charges 7; POST pay.test/charges 7", "ch_2",
+		},
+		"a repeated key": {
+			web, post("/charges", "7", key) + post("/charges", "7", key), "POST pay.test/charges 7", `"ch_1"}HTTP/1.1 200`,
+		},
+		"a key with another body": {
+			web, post("/charges", "7", key) + post("/charges", "8", key), "POST pay.test/charges 7", "idempotency_error",
+		},
+	} {
+		for _, size := range []int{1, len(c.sent)} {
+			tr := converse(t, stubs, c.address, c.sent, size)
+			if strings.Join(tr.effects, "; ") != c.effects || !strings.Contains(tr.replies, c.replies) || tr.err != nil {
+				t.Errorf("%s, in pieces of %d: %+v; want %q and %q", name, size, tr, c.effects, c.replies)
+			}
+		}
+	}
+}
+
+func TestWhatCannotBeAnswered(t *testing.T) {
+	for sent, want := range map[string]error{
+		"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n":                        errHTTP2,
+		"CONNECT pay.test:443 HTTP/1.1\r\n\r\n":                   errTunnel,
+		"GET / HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\n\r\n": errUpgrade,
+		"AMQP\x00\x00\x09\x01":                                    ErrOtherProtocol,
+		post("/", strings.Repeat("x", MaxCallSize)):               errTooLarge,
+	} {
+		if tr := converse(t, nil, web, sent, 1<<20); !errors.Is(tr.err, want) || len(tr.effects) > 0 {
+			t.Errorf("%.30q: %v with %d effects, want %v", sent, tr.err, len(tr.effects), want)
+		}
+	}
+}
+
+func TestSummariesHaveNoSecrets(t *testing.T) {
+	sent := post("/hooks/Xy3hunter2Xy3hunter2Xy3hunter2?key=hunter2", "hunter2", "Authorization: hunter2")
+	if got := converse(t, nil, web, sent, len(sent)).summaries; !slices.Equal(got, []string{"POST pay.test/hooks/***"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestExampleStubMatchesItsCall(t *testing.T) {
+	for _, path := range []string{"/v1/charges", "/hooks/Xy3hunter2Xy3hunter2Xy3hunter2"} {
+		summary := converse(t, nil, web, post(path, ""), 100).summaries[0]
+		stubs, err := ParseStubs([]byte(ExampleStub(summary)))
+		if got := converse(t, stubs, web, post(path, ""), 100).replies; err != nil || !strings.Contains(got, `"id"`) {
+			t.Errorf("%s: %v, %q", path, err, got)
+		}
+	}
+}
+
+func TestMistakesInStubsAreNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"request": {"uri": "/a"}}`:                                "uri",
+		`{"request": {"url": "https://pay.test/a"}}`:                "begin with a slash",
+		`{"request": {"urlPattern": "("}}`:                          "missing closing )",
+		`{"request": {"bodyPatterns": [{"equalToJson": "{}"}]}}`:    "equalTo, contains and matches",
+		`{"response": {"status": 99}}`:                              "from 200 to 599",
+		`{"response": {"proxyBaseUrl": "localhost"}}`:               "proxyBaseUrl must be like",
+		`{"mappings": [{}, {"metadata": {"read": "of course"}}]}`:   "mapping 2: metadata.read",
+		`{"response": {"body": "a", "jsonBody": {"status": "ok"}}}`: "both body and jsonBody",
+	} {
+		if _, err := ParseStubs([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+// FuzzConn checks that the effects do not depend on how a client's bytes are divided.
+func FuzzConn(f *testing.F) {
+	f.Add(post("/charges", "7", "Expect: 100-continue"), false, uint8(0))
+	f.Add(testMail, true, uint8(6))
+	f.Fuzz(func(t *testing.T, sent string, isMail bool, size uint8) {
+		address := web
+		if isMail {
+			address = mailServer
+		}
+		whole, pieces := converse(t, nil, address, sent, len(sent)+1), converse(t, nil, address, sent, int(size)+1)
+		if !slices.Equal(whole.effects, pieces.effects) {
+			t.Errorf("whole: %q; in pieces: %q", whole.effects, pieces.effects)
+		}
+	})
+}
+
+func FuzzParseStubs(f *testing.F) {
+	f.Add(testStubs)
+	f.Add(ExampleStub("POST pay.test/charges"))
+	f.Fuzz(func(t *testing.T, text string) {
+		stubs, err := ParseStubs([]byte(text))
+		if tr := converse(t, stubs, web, post("/charges", "7"), 100); err == nil && !strings.HasPrefix(tr.replies, "HTTP") {
+			t.Errorf("the request got %q", tr.replies)
+		}
+	})
+}

@@ -1,0 +1,63 @@
+//go:build linux && long
+
+package applications
+
+import (
+	"flag"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
+)
+
+var onlyWitness = flag.Bool("witness", false,
+	"give each program of TestWithoutInvariants its runs without faults and its witness, in place of a quick search")
+
+// TestWithoutInvariants measures what a search shows without --check, --once and --fenced. With -v it prints how many
+// bugs it finds or suspects, and how many twins it does not suspect. It fails for a twin that fails.
+func TestWithoutInvariants(t *testing.T) {
+	t.Run("bugs", func(t *testing.T) {
+		bugs := newRunCounts(t, "bugs found or suspected")
+		eachPair(t, func(t *testing.T, p incidents.Pair) {
+			switch r := searchWithoutInvariant(t, p, p.Broken); {
+			case r.report.ExitCode == judge.ExitViolation:
+				t.Logf("found: %s", r.report.Defects[0].Violation.Cause)
+				bugs.add(r)
+			case len(r.report.Suspicions) > 0:
+				d := r.report.Suspicions[0]
+				t.Logf("suspected: %s (the witness has %s): %s", d.Violation.Cause, p.Answer.Cause, d.Message)
+				bugs.add(r)
+			default:
+				bugs.miss(p.Name)
+			}
+		})
+	})
+	t.Run("twins", func(t *testing.T) {
+		twins := newRunCounts(t, "twins not suspected")
+		eachPair(t, func(t *testing.T, p incidents.Pair) {
+			switch r := searchWithoutInvariant(t, p, p.Fixed); {
+			case r.report.ExitCode == judge.ExitViolation:
+				twins.miss(p.Name + " (accused)")
+				t.Errorf("ACCUSED: %s", r.report.Defects[0].Title)
+			case len(r.report.Suspicions) > 0:
+				t.Logf("suspected: %s", r.report.Suspicions[0].Message)
+				twins.miss(p.Name)
+			default:
+				twins.add(r)
+			}
+		})
+	})
+}
+
+func searchWithoutInvariant(t *testing.T, p incidents.Pair, command []string) result {
+	witness := ""
+	if *onlyWitness {
+		witness = p.Answer.Plan
+	}
+	s := newSearch(t, p, command, witness)
+	s.Check, s.Once, s.Fenced = "", "", false
+	s.Quick, s.First = true, true
+	executor := newRunner(t, p, &s, copies.Config{})
+	return run(t, s, executor)
+}
