@@ -83,8 +83,11 @@ func TestOutbound(t *testing.T) {
 		"STARTTLS":      {mail, "python3", "mail.py", "starttls"},
 		"SMTP over TLS": {mail, "python3", "mail.py", "ssl"},
 		"node":          {ping, "node", "-e", `fetch("https://partner.test/pings", {method: "POST"})`},
-		"curl":          {ping, "curl", "-s", "-d7", "https://partner.test/pings"},
-		"Java":          {ping, "java", "Ping.java"},
+		"a DNS query": {ping, "node", "-e", `dns.promises.resolve4("partner.test").then(([host]) =>
+			https.request({host, servername: "partner.test", method: "POST", path: "/pings",
+				headers: {host: "partner.test"}}, reply => reply.resume()).end())`},
+		"curl": {ping, "curl", "-s", "-d7", "https://partner.test/pings"},
+		"Java": {ping, "java", "Ping.java"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			needs.Programs(t, command[1])
@@ -119,8 +122,8 @@ func TestVerdictsStayIfHandshakesDiffer(t *testing.T) {
 func TestSuspicionsFailNothing(t *testing.T) {
 	dir := t.TempDir()
 	result, junit := filepath.Join(dir, "result.json"), filepath.Join(dir, "junit.xml")
-	testSeats(t, []string{"GITHUB_ACTIONS=true"}, "broken", "--json", result, "--junit", junit, "--out", dir).
-		want(t, reports.ExitExpected, "1 suspicion", "SUSPECT", "add: --serial", "::warning file=seats.py,line=20").
+	testSeats(t, []string{"GITHUB_ACTIONS=true"}, "broken", "--output", result, "--junit", junit, "--out", dir).
+		want(t, reports.ExitExpected, "1 suspicion", "SUSPECT", "add: --serial", "line=20,title=holdfast susp").
 		lacks(t, "::error")
 	var report judge.Report
 	text, _ := os.ReadFile(result)

@@ -96,7 +96,6 @@ long forward_call(long number, const long a[6]) {
 	if (number == SYS_readlink) return forward_call(SYS_readlinkat, (long[6]){AT_FDCWD, a[0], a[1], a[2]});
 #endif
 	long result;
-	if (serve_resolver(number, a, &result)) return result;
 	switch (number) {
 	case SYS_exit_group:
 		_exit(a[0]);
@@ -114,7 +113,7 @@ long forward_call(long number, const long a[6]) {
 	case SYS_brk:
 		return move_break(a[0]);
 	case SYS_openat:
-		return open_path(a[0], (char *)a[1], a[2], a[3]);
+		return open_resolver_file((char *)a[1], &result) ? result : open_path(a[0], (char *)a[1], a[2], a[3]);
 	case SYS_readlinkat:
 		return read_link(a[0], (char *)a[1], (char *)a[2], a[3]);
 	case SYS_renameat:

@@ -114,8 +114,8 @@ int restarts(ucontext_t *call, long number);
 // make_vdso returns a vDSO for the Go runtime that has the virtual clock.
 void *make_vdso(void);
 
-// serve_resolver serves a call if it concerns the resolver's files or its name server, and reports that.
-int serve_resolver(long number, const long arguments[6], long *result);
+// open_resolver_file opens a path if it is one of the resolver's files, and reports that.
+int open_resolver_file(const char *path, long *fd);
 
 // forward_call serves a call that concerns neither threads nor signals.
 long forward_call(long number, const long arguments[6]);

@@ -56,6 +56,17 @@ static inline int connection_family(int fd) { return socket_option(fd, MARK_IPV6
 // datagrams, such as metrics, never leave.
 int drops_datagrams(int fd);
 
+// attach_name_server makes such a socket lead to the library's own name server, if an address is that of a name
+// server. Then asks_name_server is true, until the socket is detached or closed.
+void attach_name_server(int fd, const struct sockaddr *to, socklen_t len), detach_name_server(int fd);
+int asks_name_server(int fd);
+
+// answer_query returns the size of the query.
+size_t answer_query(int fd, const unsigned char *query, size_t size);
+
+// note_peer only notes the address: the kernel's socket stays without a peer.
+int note_peer(int fd, const struct sockaddr *to, socklen_t len);
+
 // peer_address has room for the address to which a socket is connected, of either family.
 struct sockaddr_in6 *peer_address(int fd);
 

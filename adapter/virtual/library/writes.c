@@ -67,7 +67,11 @@ static long transmit(int fd, struct msghdr m, int flags) {
 		return turns() ? send_all(fd, &m, flags, SIMULATED_NETWORK) : KERNEL(SYS_sendmsg, fd, &m, flags);
 	}
 	if (turns() && is_line(fd)) return send_all(fd, &m, flags, SIMULATOR);
-	if (drops_datagrams(fd)) return size_of(&m);
+	if (drops_datagrams(fd)) {
+		attach_name_server(fd, m.msg_name, m.msg_namelen);
+		int is_query = asks_name_server(fd) && m.msg_iovlen == 1;
+		return is_query ? answer_query(fd, m.msg_iov->iov_base, m.msg_iov->iov_len) : size_of(&m);
+	}
 	if (application() && flags & MSG_FASTOPEN) return -EOPNOTSUPP; // it would connect
 	if (is_foreign(&m)) return -ECONNREFUSED;
 	return blocks(fd, flags) ? send_all(fd, &m, flags, PROGRAM) : KERNEL(SYS_sendmsg, fd, &m, flags);

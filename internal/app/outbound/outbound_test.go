@@ -66,7 +66,8 @@ mappings:
   - request: {method: POST, urlPath: /charges}
     response: {jsonBody: {id: "ch_{{call}}"}}
   - request: {urlPathPattern: /token/.*}
-    response: {body: granted}
+    response: {body: granted, headers: {Set-Cookie: [a, b], Age: 7}}
+    insertionIndex: 3
     metadata: {read: true}
 `
 	testMail = "EHLO shop\r\nAUTH LOGIN\r\nc2hvcA==\r\naHVudGVyMg==\r\nMAIL FROM:<shop@shop.test>\r\n" +
@@ -84,7 +85,7 @@ func TestCalls(t *testing.T) {
 		"no stub":      {web, post("/hooks?to=7", "paid"), "POST pay.test/hooks to=7 paid", "\r\n\r\n{}"},
 		"chunks":       {web, chunked + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n", "POST pay.test/a abc", "200 OK"},
 		"a GET":        {web, "GET / HTTP/1.1\r\nHost: pay.test\r\n\r\n", "", "200 OK"},
-		"a read":       {web, post("/token/7", ""), "", "granted"},
+		"a read":       {web, post("/token/7", ""), "", "Age: 7\r\nSet-Cookie: a\r\nSet-Cookie: b\r\n\r\ngranted"},
 		"an error":     {web, post("/charges", "stolen"), "", "402"},
 		"a mail":       {mailServer, testMail, "MAIL ann@mail.test Subject: Reçu 7", "250 Queued"},
 		"another port": {"pay.test:9000", post("/a", ""), "POST pay.test/a", "200 OK"},
@@ -144,6 +145,8 @@ func TestMistakesInStubsAreNamed(t *testing.T) {
 		`{"request": {"url": "https://pay.test/a"}}`:                "begin with a slash",
 		`{"request": {"urlPattern": "("}}`:                          "missing closing )",
 		`{"request": {"bodyPatterns": [{"equalToJson": "{}"}]}}`:    "equalTo, contains and matches",
+		`{"mappings": [null]}`:                                      "mapping 1 is empty",
+		`{"response": {"status": "x"}}`:                             "expected a number",
 		`{"response": {"status": 99}}`:                              "from 200 to 599",
 		`{"response": {"proxyBaseUrl": "localhost"}}`:               "proxyBaseUrl must be like",
 		`{"mappings": [{}, {"metadata": {"read": "of course"}}]}`:   "mapping 2: metadata.read",

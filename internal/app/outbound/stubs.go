@@ -83,6 +83,7 @@ type mapping struct {
 	UUID       string         `yaml:"uuid"`
 	Name       string         `yaml:"name"`
 	Persistent bool           `yaml:"persistent"`
+	Index      int            `yaml:"insertionIndex"`
 }
 
 type requestPattern struct {
@@ -97,12 +98,14 @@ type requestPattern struct {
 }
 
 type responseDefinition struct {
-	Status       int               `yaml:"status"`
-	Headers      map[string]string `yaml:"headers"`
-	Body         string            `yaml:"body"`
-	JSONBody     any               `yaml:"jsonBody"`
-	Delay        int               `yaml:"fixedDelayMilliseconds"`
-	ProxyBaseURL string            `yaml:"proxyBaseUrl"`
+	Status int `yaml:"status"`
+	// Headers has a value, or a list of values, for each name.
+	Headers      map[string]any `yaml:"headers"`
+	BodyFile     string         `yaml:"bodyFileName"`
+	Body         string         `yaml:"body"`
+	JSONBody     any            `yaml:"jsonBody"`
+	Delay        int            `yaml:"fixedDelayMilliseconds"`
+	ProxyBaseURL string         `yaml:"proxyBaseUrl"`
 }
 
 // ReadStubs reads a file of stubs. With an empty path there are none.
@@ -124,9 +127,9 @@ func ReadStubs(path string) (Stubs, error) {
 // ParseStubs parses a list of WireMock's mappings or a single mapping, in JSON or YAML.
 func ParseStubs(data []byte) (stubs Stubs, _ error) {
 	var file struct {
-		Mappings []mapping `yaml:"mappings"`
-		Meta     any       `yaml:"meta"`
-		Only     mapping   `yaml:",inline"`
+		Mappings []*mapping `yaml:"mappings"`
+		Meta     any        `yaml:"meta"`
+		Only     mapping    `yaml:",inline"`
 	}
 	root, problem := yamlfile.Parse(data, yamlfile.Options{})
 	if problem != nil {
@@ -139,9 +142,12 @@ func ParseStubs(data []byte) (stubs Stubs, _ error) {
 		return nil, yamlfile.ErrorOf(err)
 	}
 	if file.Mappings == nil {
-		file.Mappings = []mapping{file.Only}
+		file.Mappings = []*mapping{&file.Only}
 	}
 	for i, m := range file.Mappings {
+		if m == nil {
+			return nil, fmt.Errorf("mapping %d is empty", i+1)
+		}
 		s, err := m.compile()
 		if err != nil {
 			return nil, fmt.Errorf("mapping %d: %w", i+1, err)
@@ -211,6 +217,9 @@ func compileMatcher(pattern any) (func(string) bool, error) {
 	case operator == "contains":
 		return func(text string) bool { return strings.Contains(text, operand) }, nil
 	case operator == "matches":
+		if _, err := regexp.Compile(operand); err != nil { // the other error would quote the anchors too
+			return nil, err
+		}
 		whole, err := regexp.Compile(`^(?s:` + operand + `)$`)
 		return func(text string) bool { return whole.MatchString(text) }, err
 	}
@@ -226,6 +235,8 @@ func (d responseDefinition) compile(s *stub) error {
 		return errors.New("the status must be from 200 to 599")
 	case d.Delay < 0 || int64(d.Delay) > maxDelay.Milliseconds():
 		return fmt.Errorf("fixedDelayMilliseconds must be from 0 to %d", maxDelay.Milliseconds())
+	case d.BodyFile != "":
+		return errors.New("bodyFileName is not supported: put the text of that file in body or jsonBody")
 	case d.JSONBody != nil && d.Body != "":
 		return errors.New("the response has both body and jsonBody: remove one")
 	case d.JSONBody != nil:
@@ -236,7 +247,14 @@ func (d responseDefinition) compile(s *stub) error {
 		s.response = jsonResponse(s.status, string(body))
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Headers)) {
-		s.header.Set(name, d.Headers[name])
+		values, isList := d.Headers[name].([]any)
+		if !isList {
+			values = []any{d.Headers[name]}
+		}
+		s.header.Del(name)
+		for _, value := range values {
+			s.header.Add(name, fmt.Sprint(value))
+		}
 	}
 	if d.ProxyBaseURL == "" {
 		return nil

@@ -80,7 +80,7 @@ type calibration struct {
 
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
-		c.runFirst, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
+		c.runFirst, c.requireState, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
 		c.weighWork, c.weighRefusals, c.judgeCalmRuns,
 	}

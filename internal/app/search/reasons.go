@@ -172,8 +172,8 @@ var wording = map[judge.Reason]string{
 	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
 		"holder: only the search of a single program has them",
 
-	MissingStub: "the program fails without any fault after %s has got the default answer, 200 and {}%s. " +
-		"Save the answer that it expects in a file for --stubs, as in: %s",
+	MissingStub: "the program fails without any fault%[2]s. Before that, %[1]s got the default answer, 200 and {}. " +
+		"If the program reads that answer, save the right one in a file for --stubs, as in: %[3]s",
 	UncomparedData: "--serial cannot read what the workers write to %s. Keep files in $HOLDFAST_DIR, " +
 		"use --postgres in place of --real, exempt that data with --serial-ignore, or state a --check",
 	NothingCompared: "--serial has nothing to compare: runs of one worker at a time put no limit on anything that " +

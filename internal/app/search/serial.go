@@ -17,6 +17,14 @@ import (
 // invariant from its first run on, and the serial runs need the calibration.
 var errModel = errors.New("the serial runs are known")
 
+// requireState ends a search with serial runs early if its runs are too large to compare.
+func (c *calibration) requireState() (result, error) {
+	if c.Serial && !c.first.Observed {
+		return result{unproven: because(InconclusiveRun, serial.TooLarge)}, errStop
+	}
+	return result{}, nil
+}
+
 // learnSerialRuns makes the serial runs, or if the model has them, finds out whether it would notice a bug.
 func (c *calibration) learnSerialRuns() (result, error) {
 	switch {

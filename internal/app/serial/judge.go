@@ -9,6 +9,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
+// TooLarge is why a run without its [trace.State] cannot be judged.
+var TooLarge = fmt.Sprintf("a run has left more than %d keys, rows and lines, which are too many to compare. "+
+	"Give the program less data, or use --check in place of --serial", trace.MaxItems)
+
 // difference is something in a run that no serial run has.
 type difference struct {
 	message string
@@ -26,9 +30,7 @@ func (m *Model) Judge(t *trace.Trace, isRequired bool) *trace.Trace {
 	case t.Probed || t.Unknown != "" || t.Error != "":
 		return &judged
 	case !t.Observed:
-		judged.Unknown = fmt.Sprintf("a run has left more than %d keys, rows and lines, "+
-			"which are too many to compare. Give the program less data, or use --check in place of --serial",
-			trace.MaxItems)
+		judged.Unknown = TooLarge
 		return &judged
 	}
 	r := m.resultOf(t)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/copies"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -33,4 +34,13 @@ func TestAServiceThatOpensAPoolAndThenLoadsItsCodeStartsThreeTimes(t *testing.T)
 		handler(take+"n = call('INCR', 'n')\nquery('SELECT 1')\n"+give+answer)
 	o := Options{Command: script(source), Requests: []string{post}, Real: []string{database}, Once: `ticket \d+`}
 	wantPassWithFewStarts(t, build(t, o), search.Search{Commands: 1}, loads, 3)
+}
+
+// The restarts after a fault are a part of their runs, and do not count. They come ten seconds later at the earliest.
+func TestReplicasOfSeveralProgramsStartThreeTimes(t *testing.T) {
+	loads := newCounter(t)
+	count := "if time.time() % 3600 < 9:\n " + loads.python()
+	programs := named("web", count+shopServer, "worker", count+checksLate, "clock", count+sweeper)
+	o := options.Options{Programs: programs, Requests: []string{post}, Once: `did job \d+`, Quick: true}
+	wantPassWithFewStarts(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, loads, 3)
 }

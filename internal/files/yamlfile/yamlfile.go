@@ -7,9 +7,11 @@ package yamlfile
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
 	"strings"
 	"unicode"
 
@@ -113,9 +115,16 @@ func Parse(data []byte, opts Options) (root ast.Node, problem *Error) {
 	return root, nil
 }
 
+var kindNames = map[reflect.Kind]string{
+	reflect.Int: "a number", reflect.String: "a text", reflect.Bool: "true or false",
+}
+
 // ErrorOf converts an error of package yaml. It never calls the Error method of one that has a
 // position: that quotes the source, secrets included, at quadratic cost.
 func ErrorOf(err error) *Error {
+	if e, ok := errors.AsType[*yaml.TypeError](err); ok { // its own message has the names of Go's types
+		return errorAt(e.GetToken(), "expected %s", cmp.Or(kindNames[e.DstType.Kind()], "another kind of value"))
+	}
 	if e, ok := errors.AsType[yaml.Error](err); ok {
 		return errorAt(e.GetToken(), "%s", e.GetMessage())
 	}
