@@ -14,6 +14,10 @@ import (
 var onlyWitness = flag.Bool("witness", false,
 	"give each program of TestWithoutInvariants its runs without faults and its witness, in place of a quick search")
 
+// fencedTwin has a lock that stops renewing after an error. That fails a search with any invariant or none, unless
+// --fenced declares that the data protects itself.
+const fencedTwin = "workspace_create"
+
 // TestWithoutInvariants measures what a search shows without --check, --once and --fenced. With -v it prints how many
 // bugs it finds or suspects, and how many twins it does not suspect. It fails for a twin that fails.
 func TestWithoutInvariants(t *testing.T) {
@@ -37,6 +41,8 @@ func TestWithoutInvariants(t *testing.T) {
 		twins := newRunCounts(t, "twins not suspected")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
 			switch r := searchWithoutInvariant(t, p, p.Fixed); {
+			case r.report.ExitCode == judge.ExitViolation && p.Name == fencedTwin:
+				twins.miss(p.Name + " (its lock has a bug)")
 			case r.report.ExitCode == judge.ExitViolation:
 				twins.miss(p.Name + " (accused)")
 				t.Errorf("ACCUSED: %s", r.report.Defects[0].Title)
