@@ -133,7 +133,8 @@ func TestSuspicionsFailNothing(t *testing.T) {
 	if page, _ := os.ReadFile(report.Suspicions[0].Timeline); !strings.Contains(string(page), "SUSPECT") {
 		t.Errorf("the page %q is missing, or shows no suspicion", report.Suspicions[0].Timeline)
 	}
-	if xml, _ := os.ReadFile(junit); !strings.Contains(string(xml), "SUSPECT") || strings.Contains(string(xml), "<failure") {
+	xml, _ := os.ReadFile(junit)
+	if !strings.Contains(string(xml), "SUSPECT") || strings.Contains(string(xml), "<failure") {
 		t.Errorf("got %s", xml)
 	}
 	testSeats(t, nil, "broken", "--serial-ignore", "responds|seat").want(t, reports.ExitExpected).lacks(t, "SUSPECT")

@@ -92,7 +92,8 @@ func (g *Gate) lockKeys() string {
 	case len(c.OtherKeys) == 0:
 		return keyRoles.Replace(listBriefly(c.Locks))
 	default:
-		return keyRoles.Replace(cmp.Or(listBriefly(c.Locks), "none") + "; not taken for locks: " + listBriefly(c.OtherKeys))
+		locks := cmp.Or(listBriefly(c.Locks), "none")
+		return keyRoles.Replace(locks + "; not taken for locks: " + listBriefly(c.OtherKeys))
 	}
 }
 

@@ -4,6 +4,7 @@ package applications
 
 import (
 	"flag"
+	"slices"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/copies"
@@ -14,9 +15,9 @@ import (
 var onlyWitness = flag.Bool("witness", false,
 	"give each program of TestWithoutInvariants its runs without faults and its witness, in place of a quick search")
 
-// fencedTwin has a lock that stops renewing after an error. That fails a search with any invariant or none, unless
+// fencedTwins have a lock that stops renewing after an error. That fails a search with any invariant or none, unless
 // --fenced declares that the data protects itself.
-const fencedTwin = "workspace_create"
+var fencedTwins = []string{"channel_billing", "workspace_create"}
 
 // TestWithoutInvariants measures what a search shows without --check, --once and --fenced. With -v it prints how many
 // bugs it finds or suspects, and how many twins it does not suspect. It fails for a twin that fails.
@@ -41,7 +42,7 @@ func TestWithoutInvariants(t *testing.T) {
 		twins := newRunCounts(t, "twins not suspected")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
 			switch r := searchWithoutInvariant(t, p, p.Fixed); {
-			case r.report.ExitCode == judge.ExitViolation && p.Name == fencedTwin:
+			case r.report.ExitCode == judge.ExitViolation && slices.Contains(fencedTwins, p.Name):
 				twins.miss(p.Name + " (its lock has a bug)")
 			case r.report.ExitCode == judge.ExitViolation:
 				twins.miss(p.Name + " (accused)")

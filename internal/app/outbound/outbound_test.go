@@ -80,7 +80,8 @@ func TestCalls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const key, chunked = "Idempotency-Key: k", "POST /a HTTP/1.1\r\nHost: pay.test\r\nTransfer-Encoding: chunked\r\n\r\n"
+	const key, charged = "Idempotency-Key: k", "POST pay.test/charges 7"
+	const chunked = "POST /a HTTP/1.1\r\nHost: pay.test\r\nTransfer-Encoding: chunked\r\n\r\n"
 	for name, c := range map[string]struct{ address, sent, effects, replies string }{
 		"no stub":      {web, post("/hooks?to=7", "paid"), "POST pay.test/hooks to=7 paid", "\r\n\r\n{}"},
 		"chunks":       {web, chunked + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n", "POST pay.test/a abc", "200 OK"},
@@ -90,18 +91,19 @@ func TestCalls(t *testing.T) {
 		"a mail":       {mailServer, testMail, "MAIL ann@mail.test Subject: Reçu 7", "250 Queued"},
 		"another port": {"pay.test:9000", post("/a", ""), "POST pay.test/a", "200 OK"},
 		"a repetition": {
-			web, post("/charges", "7") + post("/charges", "7"), "POST pay.test/charges 7; POST pay.test/charges 7", "ch_2",
+			web, post("/charges", "7") + post("/charges", "7"), charged + "; " + charged, "ch_2",
 		},
 		"a repeated key": {
-			web, post("/charges", "7", key) + post("/charges", "7", key), "POST pay.test/charges 7", `"ch_1"}HTTP/1.1 200`,
+			web, post("/charges", "7", key) + post("/charges", "7", key), charged, `"ch_1"}HTTP/1.1 200`,
 		},
 		"a key with another body": {
-			web, post("/charges", "7", key) + post("/charges", "8", key), "POST pay.test/charges 7", "idempotency_error",
+			web, post("/charges", "7", key) + post("/charges", "8", key), charged, "idempotency_error",
 		},
 	} {
 		for _, size := range []int{1, len(c.sent)} {
 			tr := converse(t, stubs, c.address, c.sent, size)
-			if strings.Join(tr.effects, "; ") != c.effects || !strings.Contains(tr.replies, c.replies) || tr.err != nil {
+			effects := strings.Join(tr.effects, "; ")
+			if effects != c.effects || !strings.Contains(tr.replies, c.replies) || tr.err != nil {
 				t.Errorf("%s, in pieces of %d: %+v; want %q and %q", name, size, tr, c.effects, c.replies)
 			}
 		}
@@ -124,7 +126,8 @@ func TestWhatCannotBeAnswered(t *testing.T) {
 
 func TestSummariesHaveNoSecrets(t *testing.T) {
 	sent := post("/hooks/Xy3hunter2Xy3hunter2Xy3hunter2?key=hunter2", "hunter2", "Authorization: hunter2")
-	if got := converse(t, nil, web, sent, len(sent)).summaries; !slices.Equal(got, []string{"POST pay.test/hooks/***"}) {
+	got := converse(t, nil, web, sent, len(sent)).summaries
+	if !slices.Equal(got, []string{"POST pay.test/hooks/***"}) {
 		t.Errorf("got %q", got)
 	}
 }
@@ -179,7 +182,8 @@ func FuzzParseStubs(f *testing.F) {
 	f.Add(ExampleStub("POST pay.test/charges"))
 	f.Fuzz(func(t *testing.T, text string) {
 		stubs, err := ParseStubs([]byte(text))
-		if tr := converse(t, stubs, web, post("/charges", "7"), 100); err == nil && !strings.HasPrefix(tr.replies, "HTTP") {
+		tr := converse(t, stubs, web, post("/charges", "7"), 100)
+		if err == nil && !strings.HasPrefix(tr.replies, "HTTP") {
 			t.Errorf("the request got %q", tr.replies)
 		}
 	})

@@ -206,7 +206,8 @@ func (p *pace) remedies(occasion string) (all []string) {
 	add(canClone && !o.CloneDatabases, "migrate", "uses all cores, whereas runs on one database are sequential")
 	add(p.endless, "for", "with a shorter time shortens every run")
 	add(o.Faults > 1, "faults", "1 leaves out the pairs of faults")
-	add(o.Workers > 2 && len(o.Programs) == 0, "workers", "2 starts fewer workers in each run, but misses bugs that need three")
+	hasManyWorkers := o.Workers > 2 && len(o.Programs) == 0
+	add(hasManyWorkers, "workers", "2 starts fewer workers in each run, but misses bugs that need three")
 	add(!o.First, "first", "stops at the first bug")
 	if p.shards <= 1 && !p.inProcess {
 		all = append(all, "--shard divides the search among machines")
