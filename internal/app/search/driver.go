@@ -30,6 +30,8 @@ type driver struct {
 	isPastQuick bool
 	// disconnected is true once a run has lost a request or a reply.
 	disconnected bool
+	// hasLostShortcut is true if [ErrRestart] has ended the search.
+	hasLostShortcut bool
 	// extraRuns do not count for the limit of a quick search: saved plans, and the runs before it has begun again.
 	extraRuns int
 }

@@ -71,13 +71,20 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 	if s.ComparesRuns() {
 		s.log = &runLog{}
 	}
-	d, s := s.drive(ctx, runner, tally{})
-	suspicions := d.suspicions(ctx, s, runner)
-	cases := d.cases(suspicions)
-	return slices.Concat(d.found.list, suspicions), cases
+	for before := (tally{}); ; {
+		d, learned := s.drive(ctx, runner, before)
+		suspicions, err := d.suspicions(ctx, learned, runner)
+		if err == nil {
+			cases := d.cases(suspicions)
+			return slices.Concat(d.found.list, suspicions), cases
+		}
+		before = d.budget.tally
+		s.log.forget()
+	}
 }
 
 // drive searches until nothing makes the search begin again. It also returns the search with what it has learned.
+// A search for suspicions ends if it gives up a shortcut, because the search before it must begin again too.
 func (s Search) drive(ctx context.Context, runner Runner, before tally) (*driver, Search) {
 	for {
 		d := newDriver(ctx, s, runner)
@@ -94,6 +101,9 @@ func (s Search) drive(ctx context.Context, runner Runner, before tally) (*driver
 		case errors.Is(err, errRoles):
 			s.hasRoles = true
 			s.log.forget()
+		case errors.Is(err, ErrRestart) && s.suspects:
+			d.hasLostShortcut = true
+			return d, s
 		case errors.Is(err, ErrRestart):
 			s.model = nil
 			s.log.forget()

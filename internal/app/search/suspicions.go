@@ -13,18 +13,22 @@ import (
 // baseline, because holdfast cannot know what the program is meant to do.
 
 // suspicions returns the suspicions about the runs of a search that has ended. It adds its own runs to the budget.
-func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) []*finding.Finding {
+// The error is nil or [ErrRestart].
+func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) ([]*finding.Finding, error) {
 	hasResults := d.program.alone != nil && d.program.alone.Observed && d.evidence.problem == nil
 	if s.HasInvariant() || !hasResults || d.program.Workers < 2 || d.found.hasFailed() || d.budget.abandoned {
-		return nil
+		return nil, nil
 	}
 	s.Serial, s.suspects, s.Fenced, s.Limits = true, true, false, false
 	s.Deadline, s.Accepted, s.Saved, s.Found, s.Planned, s.Listed = time.Time{}, nil, nil, nil, nil, nil
 	s.log.rewind()
 	second, _ := s.drive(ctx, runner, d.budget.tally)
 	d.budget.tally = second.budget.tally
+	if second.hasLostShortcut {
+		return nil, ErrRestart
+	}
 	if e := second.evidence; e.problem != nil || e.whyUnproven().isSet() {
-		return nil
+		return nil, nil
 	}
 	if !second.budget.abandoned {
 		d.evidence.coverage.Compared = second.evidence.coverage.Compared
@@ -36,7 +40,7 @@ func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) []*fin
 	for _, f := range second.found.list {
 		f.IsSuspicion, f.Name = true, "suspect-"+f.Name
 	}
-	return second.found.list
+	return second.found.list, nil
 }
 
 // suspicionPhases returns what follows the calibration of that second search.

@@ -136,7 +136,32 @@ func endInNumber(texts []string, number int) bool {
 func (r result) isProtected(event int, hasLock bool) bool {
 	e := &r.Events[event]
 	isBeforeRequest := len(r.Senders) > 0 && e.At < plan.Warmup
-	return !isBeforeRequest && (!hasLock || r.HasAcquired(e.Worker, event))
+	return !isBeforeRequest && (!hasLock || r.latestHold(event) != nil)
+}
+
+// latestHold returns the last hold that the user's code in a worker has begun before one of its events, or nil.
+func (r result) latestHold(event int) (latest *facts.Hold) {
+	for _, h := range r.Holds {
+		if h.Worker == r.Events[event].Worker && h.Acquire < event && !r.IsBrokersOwn(h.Acquire) {
+			latest = h
+		}
+	}
+	return latest
+}
+
+// reportsWork reports whether a line is printed under a lock, or after it and before a queue library takes over.
+func (r result) reportsWork(line int) bool {
+	h := r.latestHold(line)
+	if h == nil || (h.Ending == facts.Released && r.IsDuring(h, line)) {
+		return h != nil
+	}
+	for i := h.Acquire + 1; i < line; i++ {
+		e := &r.Events[i]
+		if e.Worker == h.Worker && e.Thread == r.Events[h.Acquire].Thread && r.IsBrokersOwn(i) && !r.TouchesLock(i) {
+			return false
+		}
+	}
+	return true
 }
 
 // learnObjects adds the data that a worker alone changes in its protected work.
@@ -162,7 +187,7 @@ func (m *Model) learnWork(r reference, hasLock bool) {
 				method, _, _ := strings.Cut(it.Shown, " ")
 				isWork = r.isProtected(it.Event, hasLock) && method != "PUT" && method != "DELETE"
 			case trace.LineItem:
-				isWork = hasLock && r.isProtected(it.Event, hasLock)
+				isWork = r.isProtected(it.Event, hasLock) && r.reportsWork(it.Event)
 				m.announces[shape] = m.announces[shape] || (isWork && r.precedesWork(it.Event))
 			}
 			if _, isKnown := m.work[shape]; isWork && !isKnown {

@@ -27,7 +27,7 @@ func writesOf(f *facts.Facts) (all []write) {
 		}
 	}
 	for _, a := range f.Accesses {
-		if !a.ByWorker() || a.Verb.Has(trace.Read|trace.Expire) || f.IsBrokerTraffic(a.Event) {
+		if !a.ByWorker() || a.Verb.Has(trace.Read|trace.Expire) || isBrokers(f, a.Event) {
 			continue
 		}
 		isRefused := (a.Exclusive || a.Verb.Has(trace.Script)) && f.Events[a.Event].Got(trace.False)
@@ -47,6 +47,11 @@ func writesOf(f *facts.Facts) (all []write) {
 		}
 	}
 	return all
+}
+
+// isBrokers reports whether a request is a queue library's own, which rightly differs when a job is delivered again.
+func isBrokers(f *facts.Facts, event int) bool {
+	return f.IsBrokerTraffic(event) || f.IsBrokersOwn(event)
 }
 
 // changedTables returns the tables in which a request has changed rows for good.

@@ -106,6 +106,20 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 	}
 }
 
+func TestSeveralProgramsAreTheirOwnSpecification(t *testing.T) {
+	programs := named("web", shopServer, "worker", checksEarly, "clock", sweeper)
+	o := options.Options{Programs: programs, Requests: []string{post}, Quick: true}
+	for _, c := range []searchCase{
+		{code: judge.ExitExpected, has: []string{"SUSPECT", "--once 'did job"}},
+		{code: judge.ExitViolation, cause: "stale-read"},
+	} {
+		o.Serial = c.code == judge.ExitViolation
+		s := search.Search{Options: o, Commands: 1}
+		report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
+		c.verify(t, &report)
+	}
+}
+
 func TestWorkersOfOneCommandMayBeDifferentPrograms(t *testing.T) {
 	const source = "exec(%q if WORKER == '1' else %q)"
 	command := script(fmt.Sprintf(source, shopServer, "time.sleep(7)\nprint('did job', call('LINDEX', 'jobs', 0))\n"+
