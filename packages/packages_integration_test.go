@@ -17,6 +17,7 @@ func TestLockExamples(t *testing.T) {
 			failure := checkOptions(p, e)
 			checkPostgres(p, e)
 			checkPrograms(p, e)
+			checkOutbound(p, e)
 			switch e.name {
 			case "python":
 				checkPythonFailures(p)

@@ -108,7 +108,7 @@ func (t *test) flags() []string {
 			values = []any{t.Options[name]}
 		}
 		for _, v := range values {
-			if path, ok := v.(string); ok && name == "procfile" {
+			if path, ok := v.(string); ok && (name == "procfile" || name == "stubs") {
 				v = t.path(t.absolute(path))
 			}
 			if v != nil && v != false {
