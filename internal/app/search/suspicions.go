@@ -16,7 +16,8 @@ import (
 // The error is nil or [ErrRestart].
 func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) ([]*finding.Finding, error) {
 	hasResults := d.program.alone != nil && d.program.alone.Observed && d.evidence.problem == nil
-	if s.HasInvariant() || !hasResults || d.program.Workers < 2 || d.found.hasFailed() || d.budget.abandoned {
+	hasEndedEarly := d.found.hasFailed() || d.budget.abandoned
+	if s.Serial || !d.program.unchecked || !hasResults || d.program.Workers < 2 || hasEndedEarly {
 		return nil, nil
 	}
 	s.Serial, s.suspects, s.Fenced, s.Limits = true, true, false, false
