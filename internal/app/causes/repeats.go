@@ -21,7 +21,8 @@ func rerunAfterRelease(f *facts.Facts) *Evidence {
 	}
 	for _, a := range f.HeldAt(first) {
 		for _, b := range f.HeldAt(second) {
-			if a.Ending == facts.Released && b.Follows(a) && !mayHaveChecked(f, a, second) {
+			couldKnow := mayHaveChecked(f, a, second) || seesMarker(f, a, second)
+			if a.Ending == facts.Released && b.Follows(a) && !couldKnow {
 				return at(second, "w%d did the work and released %s. "+
 					"w%d then acquired it and did the same, without reading anything that w%d had written.",
 					a.Worker, a.Key, b.Worker, a.Worker)
@@ -66,6 +67,23 @@ func mayHaveChecked(f *facts.Facts, other *facts.Hold, event int) bool {
 	return mayReadUnseen(f, other.Acquire, event) || slices.ContainsFunc(f.Data(), func(uses facts.Data) bool {
 		return slices.ContainsFunc(uses, otherWrites) && slices.ContainsFunc(uses, workerReads)
 	})
+}
+
+// seesMarker reports whether a worker has been refused, before one of its events, a key that another worker has set
+// during its hold.
+func seesMarker(f *facts.Facts, other *facts.Hold, event int) bool {
+	markers := map[trace.Key]bool{}
+	for _, a := range f.Accesses {
+		if !a.ByWorker() || a.Key == other.Key || a.Event >= event {
+			continue
+		}
+		e := &f.Events[a.Event]
+		if markers[a.Key] && e.Worker == f.Events[event].Worker && f.Unfocused().IsRefused(a.Event) {
+			return true
+		}
+		markers[a.Key] = markers[a.Key] || f.IsDuring(other, a.Event)
+	}
+	return false
 }
 
 // writeResent applies if the write whose reply was lost is executed a second time for the same worker.
