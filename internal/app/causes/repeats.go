@@ -21,8 +21,8 @@ func rerunAfterRelease(f *facts.Facts) *Evidence {
 	}
 	for _, a := range f.HeldAt(first) {
 		for _, b := range f.HeldAt(second) {
-			couldKnow := mayHaveChecked(f, a, second) || seesMarker(f, a, second)
-			if a.Ending == facts.Released && b.Follows(a) && !couldKnow {
+			isHandedOver := a.Ending == facts.Released && b.Follows(a)
+			if isHandedOver && !mayHaveChecked(f, a, second) && !seesMarker(f, a, second) {
 				return at(second, "w%d did the work and released %s. "+
 					"w%d then acquired it and did the same, without reading anything that w%d had written.",
 					a.Worker, a.Key, b.Worker, a.Worker)

@@ -14,8 +14,6 @@ import (
 // A call without a stub gets a default answer. That suits a webhook, but a program that reads the answer takes a path
 // which it never takes in production, and must neither pass nor be accused for it.
 
-func hasDefaultAnswer(e *trace.Event) bool { return e.DefaultAnswer }
-
 // requireStubs ends the search if one worker alone fails after a default answer.
 func (c *calibration) requireStubs() (r result, _ error) {
 	var calls []string
@@ -55,9 +53,12 @@ func (c *calibration) callBeforeFailure(o *outcome) (call *trace.Event, hasFaile
 	return call, o.Exit(call.Worker).Status != 0 || (o.IsBroken() && !needsOthers)
 }
 
-// mentionDefaultAnswer tells the reader of a finding, which may be nil, about an answer that may be its cause.
+// mentionDefaultAnswer adds a default answer to the summary of a finding that it may have caused. f may be nil.
 func mentionDefaultAnswer(f *finding.Finding, o *outcome) {
-	if i := o.Find(hasDefaultAnswer); f != nil && i >= 0 && lacksGuard(o) {
+	if f == nil || !lacksGuard(o) {
+		return
+	}
+	if i := o.Find(func(e *trace.Event) bool { return e.DefaultAnswer }); i >= 0 {
 		const note = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
 		f.Run.Checks[0].Violations[0].Summary += fmt.Sprintf(note, o.Events[i].Shown)
 	}

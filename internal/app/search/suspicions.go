@@ -50,16 +50,16 @@ func (d *driver) suspicionPhases() []row {
 		return []row{{phase: replay{p, d, d.confirmer, d.evidence}}}
 	}
 	isSuspected := slices.ContainsFunc(d.found.list, (*finding.Finding).IsBug)
-	return []row{{phase: &secondLook{d.program.log.plainJobs(), d}, skip: isSuspected, isWhole: true}}
+	return []row{{phase: &secondPass{d.program.log.plainJobs(), d}, skip: isSuspected, isWhole: true}}
 }
 
-// secondLook is the phase that judges the runs of the first search again.
-type secondLook struct {
+// secondPass is the phase that judges the runs of the first search again.
+type secondPass struct {
 	jobs []Job
 	lab  lab
 }
 
-func (l *secondLook) next() (result, error) {
+func (l *secondPass) next() (result, error) {
 	if len(l.jobs) == 0 {
 		return result{}, nil
 	}

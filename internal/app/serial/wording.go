@@ -88,7 +88,7 @@ func (m *Model) onceFor(it item, serialCount int, byIdentity bool) string {
 	switch {
 	case !hasContent || isOnlyCall:
 		return patternOf(it.Shown, endsAt)
-	case !slices.ContainsFunc(it.values, isAccidental): // only the body tells the calls apart
+	case !slices.ContainsFunc(it.values, isAccidental): // only the body distinguishes the calls
 		return patternOf(it.Shown, nil) + ".*"
 	}
 	return ""
