@@ -33,7 +33,7 @@ func (s *takeoverSpy) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 }
 
 func TestATakeoverOfCeleryIsCheap(t *testing.T) {
-	const limit = 9100
+	const limit = 9000
 	needs.Programs(t, "cc", "python3", "redis-cli", "sqlite3")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // each worker process would start originals of its own
 	pairs, dir := loadPairs(t), t.TempDir()

@@ -9,7 +9,7 @@
 //	0s   w1  SET lock NX PX 30000  OK   news, with a deadline at 30s
 //	0s   w1  crashes
 //	1s   w2  SET lock NX PX 30000  nil  ten polls in each second
-//	3s   w2  is delayed                 for up to half of the time since the last prompt, and until the next
+//	3s   w2  is delayed                 for up to the time since the last prompt, and until the next
 //	29s  w2  SET lock NX PX 30000  nil  ten polls in each second again
 //	30s  w2  SET lock NX PX 30000  OK   news
 //

@@ -101,7 +101,7 @@ func (k *Tracker) Delay(worker int, now time.Duration) time.Duration {
 	if now-k.prompt < margin || !isWorthwhile {
 		return 0
 	}
-	delay := min((now-k.prompt)/2, left-margin, maxDelay)
+	delay := min(now-k.prompt, left-margin, maxDelay)
 	if delay < max(2*w.pace, minDelay) {
 		return 0
 	}
