@@ -26,6 +26,8 @@ type comparison struct {
 	// similar, if not nil, is an earlier fresh run of the plan in another setting. A copy that equals it needs no
 	// further fresh run, and a difference proves nothing.
 	similar *trace.Trace
+	// verified are the workers that stay copies in the fresh runs.
+	verified []int
 }
 
 // restrict disables as few kinds of copies as it takes for the comparison's run to equal a fresh run.
@@ -89,6 +91,10 @@ func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
 // task returns the comparison's run, given what may not be copied.
 func (c *comparison) task(fresh bool, u runner.Uncopied) Task {
 	t := c.runner.task(search.Job{Plan: c.plan, Fresh: fresh}, u)
+	if fresh && len(c.verified) > 0 {
+		t = c.runner.task(search.Job{Plan: c.plan}, runner.NoCopies)
+		t.Setting.Verified = c.verified
+	}
 	t.Setting.Shift, t.Setting.CheckShift = c.shift, c.checkShift
 	return t
 }

@@ -1,7 +1,9 @@
 package copies
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -85,19 +87,40 @@ func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.
 	if err := r.verifyFastForward(ctx, p, deadline); err != nil {
 		return err
 	}
-	samples := []*plan.Plan{longest(plans, func(k plan.Kind) bool { return k == plan.Terminate })}
+	samples := []*plan.Plan{r.sample(plans, func(k plan.Kind) bool { return k == plan.Terminate })}
 	if samples[0] == nil || r.stale.hasWorker {
-		samples = append(samples, longest(plans, plan.Kind.Pauses))
+		samples = append(samples, r.sample(plans, plan.Kind.Pauses))
 	}
 	for _, sample := range samples {
 		if sample == nil {
 			continue
 		}
-		if err := r.Verify(ctx, p, *sample); err != nil {
+		isStruck := func(worker int) bool { return worker == sample.Last().Worker }
+		verified := slices.DeleteFunc(r.verifiedReplicas(), isStruck)
+		if err := r.verify(ctx, &comparison{runner: r, profile: p, plan: *sample, verified: verified}); err != nil {
 			return err
 		}
 	}
 	return r.verifyStaleRuns(ctx, p, deadline)
+}
+
+// verifiedReplicas returns the workers of several programs whose copies the calibration has compared with a fresh start.
+// One comparison suffices for a replica that gets no fault.
+func (r *Runner) verifiedReplicas() (workers []int) {
+	if r.uncopied.Workers {
+		return nil
+	}
+	for i := range r.alone.plan.Programs.Replicas() {
+		workers = append(workers, i+1)
+	}
+	return workers
+}
+
+// sample returns the plan to compare, or nil. It prefers a fault at a replica that has to start afresh anyway.
+func (r *Runner) sample(plans []plan.Plan, match func(plan.Kind) bool) *plan.Plan {
+	verified := r.verifiedReplicas()
+	strikesVerified := func(p plan.Plan) bool { return slices.Contains(verified, p.Last().Worker) }
+	return cmp.Or(longest(slices.DeleteFunc(slices.Clone(plans), strikesVerified), match), longest(plans, match))
 }
 
 // longest returns the first plan with the longest fault that matches, or nil.

@@ -140,6 +140,8 @@ type Setting struct {
 	// the source line of each request even where finding it is slow.
 	Fresh, Locate bool
 	Uncopied      Uncopied
+	// Verified are the workers that may be copies in spite of [Uncopied.Workers].
+	Verified []int `json:",omitempty"`
 	// Cloned is true if the run uses [App.Clones].
 	Cloned bool `json:",omitempty"`
 	// Shift offsets the run's time of day, while the originals of copied programs keep their start time.

@@ -59,7 +59,7 @@ func (s *Setting) MayCopy(worker int) bool {
 	if worker == 0 {
 		return !s.Fresh && !s.Uncopied.Commands
 	}
-	return !s.Fresh && !s.Uncopied.Workers
+	return !s.Fresh && (!s.Uncopied.Workers || slices.Contains(s.Verified, worker))
 }
 
 // Origin returns the origin of the actor if it starts at a time of day, or false if it must start afresh.
