@@ -15,7 +15,7 @@ func (m *Model) comparesContents() bool { return !m.loops && !m.isPartial }
 // lostUpdate finds an object whose contents differ from those in every peer which has made the same writes to it.
 // Without counting the writes, a lost update would equal the serial run of fewer workers.
 func (m *Model) lostUpdate(r result, peers []reference) *difference {
-	if !m.comparesContents() || r.mayBePartial() {
+	if !m.comparesContents() || m.mayBePartial(r) {
 		return nil
 	}
 	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
@@ -34,14 +34,44 @@ func (m *Model) lostUpdate(r result, peers []reference) *difference {
 	return nil
 }
 
-// mayBePartial reports whether a worker may have done only a part of its work.
-func (r result) mayBePartial() bool {
+// ComparesContentsOf reports whether the model would notice a wrong value that a run has left.
+func (m *Model) ComparesContentsOf(t *trace.Trace) bool {
+	return m.comparesContents() && !m.mayBePartial(m.resultOf(t))
+}
+
+// mayBePartial reports whether a worker may have done only a part of its work. An error of the lock, as at a late
+// release, does not show that if the worker has made all of its changes or none.
+func (m *Model) mayBePartial(r result) bool {
 	for worker := 1; worker <= r.Workers; worker++ {
-		if r.WasInterrupted(worker) || r.Exit(worker).Status != 0 {
+		hasFailed := r.Exit(worker).Status != 0
+		for i := range r.Events {
+			isError := r.Events[i].Worker == worker && r.Events[i].Got(trace.Failed)
+			if isError && !r.TouchesLock(i) {
+				return true
+			}
+			hasFailed = hasFailed || isError
+		}
+		if r.WasInterrupted(worker) || (hasFailed && !m.isWhole(r.changesOf(worker))) {
 			return true
 		}
 	}
-	return r.Any(func(e *trace.Event) bool { return e.Got(trace.Failed) })
+	return false
+}
+
+// changesOf returns the sites of a worker's writes and commits, apart from the requests for locks.
+func (r result) changesOf(worker int) (sites []trace.Hash) {
+	for i := range r.Events {
+		e := &r.Events[i]
+		if e.Worker == worker && (e.Write || e.Does(trace.Commit)) && !r.TouchesLock(i) {
+			sites = append(sites, e.Site)
+		}
+	}
+	return sites
+}
+
+// isWhole reports whether a worker's changes are none, or equal the changes of a worker alone.
+func (m *Model) isWhole(changes []trace.Hash) bool {
+	return len(changes) == 0 || slices.Equal(changes, m.runs[0].changesOf(1))
 }
 
 // loses reports whether a run's items lack something that it has written to an object.
