@@ -4,10 +4,8 @@ package applications
 
 import (
 	"flag"
-	"slices"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
@@ -15,17 +13,13 @@ import (
 var onlyWitness = flag.Bool("witness", false,
 	"give each program of TestWithoutInvariants its runs without faults and its witness, in place of a quick search")
 
-// fencedTwins have a lock that stops renewing after an error. That fails a search with any invariant or none, unless
-// --fenced declares that the data protects itself.
-var fencedTwins = []string{"channel_billing", "workspace_create"}
-
 // TestWithoutInvariants measures what a search shows without --check, --once and --fenced. With -v it prints how many
 // bugs it finds or suspects, and how many twins it does not suspect. It fails for a twin that fails.
 func TestWithoutInvariants(t *testing.T) {
 	t.Run("bugs", func(t *testing.T) {
 		bugs := newRunCounts(t, "bugs found or suspected")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
-			switch r := searchWithoutInvariant(t, p, p.Broken); {
+			switch r := searchWithoutInvariant(t, p, p.Broken, planOf(p)); {
 			case r.report.ExitCode == judge.ExitViolation:
 				t.Logf("found: %s", r.report.Defects[0].Violation.Cause)
 				bugs.add(r)
@@ -41,9 +35,7 @@ func TestWithoutInvariants(t *testing.T) {
 	t.Run("twins", func(t *testing.T) {
 		twins := newRunCounts(t, "twins not suspected")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
-			switch r := searchWithoutInvariant(t, p, p.Fixed); {
-			case r.report.ExitCode == judge.ExitViolation && slices.Contains(fencedTwins, p.Name):
-				twins.miss(p.Name + " (its lock has a bug)")
+			switch r := searchWithoutInvariant(t, p, p.Fixed, planOf(p)); {
 			case r.report.ExitCode == judge.ExitViolation:
 				twins.miss(p.Name + " (accused)")
 				t.Errorf("ACCUSED: %s", r.report.Defects[0].Title)
@@ -57,14 +49,10 @@ func TestWithoutInvariants(t *testing.T) {
 	})
 }
 
-func searchWithoutInvariant(t *testing.T, p incidents.Pair, command []string) result {
-	witness := ""
+// planOf returns the one plan that a program gets, or "" for a search.
+func planOf(p incidents.Pair) string {
 	if *onlyWitness {
-		witness = p.Answer.Plan
+		return p.Answer.Plan
 	}
-	s := newSearch(t, p, command, witness)
-	s.Check, s.Once, s.Fenced = "", "", false
-	s.Quick, s.First = true, true
-	executor := newRunner(t, p, &s, copies.Config{})
-	return run(t, s, executor)
+	return ""
 }

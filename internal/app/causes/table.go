@@ -15,6 +15,7 @@ const (
 	ClockAhead        ID = "clock-ahead"
 	ConnectionLost    ID = "lock-connection-lost"
 	LossIgnored       ID = "loss-ignored"
+	RenewalStops      ID = "renewal-stops"
 	PausedHolder      ID = "paused-holder"
 	DelayedHolder     ID = "delayed-holder"
 	MarkerExpired     ID = "marker-expired"
@@ -122,7 +123,7 @@ var table = []Cause{
 		rules: []rule{when(broken, stored(lossIgnored))},
 	},
 	{
-		ID: "renewal-stops", Severity: checks.Bug, FormerKinds: []ID{MarkerExpired, DelayedHolder}, IsSymptom: true,
+		ID: RenewalStops, Severity: checks.Bug, FormerKinds: []ID{MarkerExpired, DelayedHolder}, IsSymptom: true,
 		Title: renewalTitle,
 		Fix: "Keep renewing after an error and during shutdown, or stop the work when renewal ends. " +
 			"If your library cannot, make the TTL longer than the work.",

@@ -45,6 +45,9 @@ func (f *Finding) SetKind(kind causes.ID) {
 	result.Violations[0].Kind = string(kind)
 }
 
+// Suspect turns a finding that has its name into a suspicion.
+func (f *Finding) Suspect() { f.IsSuspicion, f.Name = true, "suspect-"+f.Name }
+
 // Message returns what the invariant has reported, or "" if the invariant holds.
 func (f *Finding) Message() string { return f.Run.Checks[0].Reason }
 

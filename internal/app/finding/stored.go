@@ -88,7 +88,7 @@ func (f *Stored) WriteHTML(w io.Writer) error {
 		Calls: v.Calls, Fix: v.Fix, Help: text.CausePage(v.Cause), Diagram: &f.Schedule, Code: f.Code,
 	}
 	if f.Suspected {
-		summary.Label, summary.Class = "SUSPECT", "unknown"
+		summary.Label, summary.Class, summary.IsSuspicion = "SUSPECT", "unknown", true
 	}
 	if v.Summary != "" {
 		summary.Facts = []string{v.Summary}

@@ -60,6 +60,8 @@ type Search struct {
 	model    *serial.Model
 	suspects bool
 	log      *runLog
+	// hasFencing is true once the data of a program without an invariant has proven to protect itself.
+	hasFencing bool
 }
 
 // errStop ends a search early. The evidence or the budget has the reason.
@@ -71,15 +73,25 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 	if s.ComparesRuns() {
 		s.log = &runLog{}
 	}
+	var renewal *finding.Finding
 	for before := (tally{}); ; {
 		d, learned := s.drive(ctx, runner, before)
-		suspicions, err := d.suspicions(ctx, learned, runner)
-		if err == nil {
-			cases := d.cases(suspicions)
-			return slices.Concat(d.found.list, suspicions), cases
+		if fenced := d.fencedRenewal(ctx, learned, runner); fenced != nil {
+			renewal, s.hasFencing, before = fenced, true, d.budget.tally
+			s.log.rewind()
+			continue
 		}
-		before = d.budget.tally
-		s.log.forget()
+		suspicions, err := d.suspicions(ctx, learned, runner)
+		if err != nil {
+			before = d.budget.tally
+			s.log.forget()
+			continue
+		}
+		if renewal != nil && !d.found.hasFailed() {
+			suspicions = append(suspicions, renewal)
+		}
+		cases := d.cases(suspicions)
+		return slices.Concat(d.found.list, suspicions), cases
 	}
 }
 

@@ -15,14 +15,11 @@ import (
 // suspicions returns the suspicions about the runs of a search that has ended. It adds its own runs to the budget.
 // The error is nil or [ErrRestart].
 func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) ([]*finding.Finding, error) {
-	hasResults := d.program.alone != nil && d.program.alone.Observed && d.evidence.problem == nil
-	hasEndedEarly := d.found.hasFailed() || d.budget.abandoned
-	if s.Serial || !d.program.unchecked || !hasResults || d.program.Workers < 2 || hasEndedEarly {
+	if hasEndedEarly := d.found.hasFailed() || d.budget.abandoned; hasEndedEarly || !d.maySuspect() {
 		return nil, nil
 	}
-	s.Serial, s.suspects, s.Fenced, s.Limits = true, true, false, false
-	s.Deadline, s.Accepted, s.Saved, s.Found, s.Planned, s.Listed = time.Time{}, nil, nil, nil, nil, nil
-	s.log.rewind()
+	s = s.withSerialRuns()
+	s.suspects = true
 	second, _ := s.drive(ctx, runner, d.budget.tally)
 	d.budget.tally = second.budget.tally
 	if second.hasLostShortcut {
@@ -39,9 +36,24 @@ func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) ([]*fi
 	})
 	second.found.name()
 	for _, f := range second.found.list {
-		f.IsSuspicion, f.Name = true, "suspect-"+f.Name
+		f.Suspect()
 	}
 	return second.found.list, nil
+}
+
+// maySuspect reports whether the search has no invariant, and has runs that can be compared with serial runs.
+func (d *driver) maySuspect() bool {
+	p := d.program
+	hasResults := p.alone != nil && p.alone.Observed && d.evidence.problem == nil
+	return hasResults && p.unchecked && !p.Serial && p.Workers > 1
+}
+
+// withSerialRuns returns a search of holdfast's own, which has serial runs as its invariant and reuses the runs so far.
+func (s Search) withSerialRuns() Search {
+	s.Serial, s.Limits = true, false
+	s.Deadline, s.Accepted, s.Saved, s.Found, s.Planned, s.Listed = time.Time{}, nil, nil, nil, nil, nil
+	s.log.rewind()
+	return s
 }
 
 // suspicionPhases returns what follows the calibration of that second search.
