@@ -9,7 +9,7 @@
 //	0s   w1  SET lock NX PX 30000  OK   news, with a deadline at 30s
 //	0s   w1  crashes
 //	1s   w2  SET lock NX PX 30000  nil  ten polls in each second
-//	3s   w2  is delayed                 for up to the time since the last prompt, and until the next
+//	3s   w2  is delayed                 for up to half of the time since the last prompt, and until the next
 //	29s  w2  SET lock NX PX 30000  nil  ten polls in each second again
 //	30s  w2  SET lock NX PX 30000  OK   news
 //
@@ -61,8 +61,12 @@ const (
 // exactStart returns for how long a wait goes without a delay. The margin is for a timer that was set before the wait.
 func (r *Rules) exactStart() time.Duration { return 2 * r.Patience }
 
-// margin returns for how long no worker is delayed before and after a prompt. Each loop has its usual pace there.
+// margin returns for how long no worker is delayed after a prompt, so that each loop can react at its usual pace.
 func (r *Rules) margin() time.Duration { return max(2*r.Interval, time.Second) }
+
+// lead returns how long before a deadline all delays end. Every loop is then overdue and polls at once, so it is back
+// at its usual pace after one interval.
+func (r *Rules) lead() time.Duration { return max(r.Interval*3/2, time.Second) }
 
 // kindOf is equal for the requests that ask the same question and get the same answer.
 func kindOf(e *trace.Event) trace.Hash {

@@ -96,12 +96,12 @@ func (k *Tracker) Delay(worker int, now time.Duration) time.Duration {
 		return 0
 	}
 	k.advance(now)
-	margin, left := k.rules.margin(), k.deadlines.next()-now
+	left := k.deadlines.next() - now
 	isWorthwhile := k.hasDelayed || left > minSavedPolls*w.pace
-	if now-k.prompt < margin || !isWorthwhile {
+	if now-k.prompt < k.rules.margin() || !isWorthwhile {
 		return 0
 	}
-	delay := min(now-k.prompt, left-margin, maxDelay)
+	delay := min((now-k.prompt)/2, left-k.rules.lead(), maxDelay)
 	if delay < max(2*w.pace, minDelay) {
 		return 0
 	}
