@@ -104,7 +104,7 @@ func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.
 	return r.verifyStaleRuns(ctx, p, deadline)
 }
 
-// verifiedReplicas returns the workers of several programs whose copies the calibration has compared with a fresh start.
+// verifiedReplicas returns the workers of several programs that the calibration has compared with a fresh start.
 // One comparison suffices for a replica that gets no fault.
 func (r *Runner) verifiedReplicas() (workers []int) {
 	if r.uncopied.Workers {

@@ -19,12 +19,13 @@ type program struct {
 	differs func(Task) bool
 	// fresh has the size of the batch of each fresh run.
 	fresh []int
+	last  Task
 }
 
 func (p *program) Execute(_ context.Context, b Batch) (traces []*trace.Trace) {
 	for _, task := range b.Tasks {
 		t := &trace.Trace{}
-		t.Copied = task.Setting.MayCopy(1)
+		t.Copied, p.last = task.Setting.MayCopy(1), task
 		if task.Setting.Fresh {
 			p.fresh = append(p.fresh, len(b.Tasks))
 		}
@@ -63,6 +64,37 @@ func TestAPassHasFewFreshRunsAndNoneAlone(t *testing.T) {
 		p := &program{differs: func(Task) bool { return false }}
 		if _, err := pass(t, p, workload); err != nil || !slices.Equal(p.fresh, want) {
 			t.Errorf("%v: %v; the fresh runs are in batches of %v, want %v", workload, err, p.fresh, want)
+		}
+	}
+}
+
+func TestTheLastComparisonStartsOnlyNewAndStruckReplicas(t *testing.T) {
+	const all = "0s/1m/web=2,mail=2/"
+	parse := func(text string) plan.Plan {
+		parsed, err := plan.Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return parsed
+	}
+	for victims, want := range map[[2]string][]string{
+		{"mail.1", "mail.2"}: {"web.2", "mail.2"},
+		{"mail.1", "web.1"}:  {"mail.1", "web.2", "mail.2"},
+	} {
+		p := &program{differs: func(Task) bool { return false }}
+		r, profile, first := New(p, Config{}), facts.NewProfile(nil, nil), parse("0s/1m/web=1,mail=1")
+		r.Run(t.Context(), search.Batch{Jobs: []search.Job{{Plan: first, Fresh: true}}, Profile: profile})
+		r.hasCopied = true
+		plans := []plan.Plan{parse(all + victims[0] + "/sigterm/1/0s"), parse(all + victims[1] + "/sigterm/1/0s")}
+		err := r.VerifyPass(t.Context(), profile, plans, time.Time{})
+		var started []string
+		for i, replica := range p.last.Plan.Programs.Replicas() {
+			if !p.last.Setting.MayCopy(i + 1) {
+				started = append(started, replica.String())
+			}
+		}
+		if err != nil || !slices.Equal(started, want) {
+			t.Errorf("%v: %v; the replicas %v start afresh, want %v", victims, err, started, want)
 		}
 	}
 }

@@ -36,12 +36,11 @@ func TestAServiceThatOpensAPoolAndThenLoadsItsCodeStartsThreeTimes(t *testing.T)
 	wantPassWithFewStarts(t, build(t, o), search.Search{Commands: 1}, loads, 3)
 }
 
-// A replica starts once for its comparison and once for each core, and this search has one core. The restarts after a
-// fault are a part of their runs, and do not count. They come ten seconds later at the earliest.
-func TestReplicasOfSeveralProgramsStartTwice(t *testing.T) {
+// The restarts after a fault are a part of their runs, and do not count. They come ten seconds later at the earliest.
+func TestReplicasOfSeveralProgramsStartThreeTimes(t *testing.T) {
 	loads := newCounter(t)
 	count := "if time.time() % 3600 < 9:\n " + loads.python()
 	programs := named("web", count+shopServer, "worker", count+checksLate, "clock", count+sweeper)
 	o := options.Options{Programs: programs, Requests: []string{post}, Once: `did job \d+`, Quick: true}
-	wantPassWithFewStarts(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, loads, 2)
+	wantPassWithFewStarts(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, loads, 3)
 }
