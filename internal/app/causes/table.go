@@ -15,6 +15,7 @@ const (
 	ClockAhead        ID = "clock-ahead"
 	ConnectionLost    ID = "lock-connection-lost"
 	LossIgnored       ID = "loss-ignored"
+	ForeignRelease    ID = "foreign-release"
 	RenewalStops      ID = "renewal-stops"
 	PausedHolder      ID = "paused-holder"
 	DelayedHolder     ID = "delayed-holder"
@@ -99,7 +100,7 @@ var table = []Cause{
 		},
 	},
 	{
-		ID: "foreign-release", Severity: checks.Bug, IsSymptom: true,
+		ID: ForeignRelease, Severity: checks.Bug, IsSymptom: true,
 		Title: "a worker deletes another worker's lock",
 		Fix:   "Release only a lock that was acquired, by comparing a unique token and deleting in one script.",
 		FixIn: map[Store]string{

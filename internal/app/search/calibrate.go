@@ -32,7 +32,7 @@ type program struct {
 
 func newProgram(s Search) *program {
 	profile := facts.NewProfile(s.LockKeys, s.DataKeys)
-	profile.Fenced = s.Fenced || s.hasFencing
+	profile.Fenced = s.Fenced
 	s.Quick = s.IsQuick()
 	programSet := newProgramSet(s)
 	s.Workers = declareWorkload(s, profile)

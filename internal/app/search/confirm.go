@@ -30,11 +30,11 @@ func (c *confirmer) consider(o *outcome) (err error) {
 
 // report confirms a finding and adds it, unless its cause is known.
 func (c *confirmer) report(f *finding.Finding) error {
-	if !c.found.admit(f) {
+	if c.program.excuses(f) || !c.found.admit(f) {
 		return nil
 	}
 	confirmed, err := c.confirm(f)
-	if confirmed != nil && !c.found.covers(confirmed.Entry()) {
+	if confirmed != nil && !c.found.covers(confirmed.Entry()) && !c.program.excuses(confirmed) {
 		c.add(confirmed)
 	}
 	return err

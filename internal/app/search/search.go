@@ -60,8 +60,8 @@ type Search struct {
 	model    *serial.Model
 	suspects bool
 	log      *runLog
-	// hasFencing is true once the data of a program without an invariant has proven to protect itself.
-	hasFencing bool
+	// excused are the failures of a search without an invariant that have turned out to be only suspicions.
+	excused []*finding.Finding
 }
 
 // errStop ends a search early. The evidence or the budget has the reason.
@@ -73,11 +73,10 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 	if s.ComparesRuns() {
 		s.log = &runLog{}
 	}
-	var renewal *finding.Finding
 	for before := (tally{}); ; {
 		d, learned := s.drive(ctx, runner, before)
-		if fenced := d.fencedRenewal(ctx, learned, runner); fenced != nil {
-			renewal, s.hasFencing, before = fenced, true, d.budget.tally
+		if excused := d.excuseLapses(ctx, learned, runner); len(excused) > 0 {
+			s.excused, before = append(s.excused, excused...), d.budget.tally
 			s.log.rewind()
 			continue
 		}
@@ -87,8 +86,8 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 			s.log.forget()
 			continue
 		}
-		if renewal != nil && !d.found.hasFailed() {
-			suspicions = append(suspicions, renewal)
+		if !d.found.hasFailed() {
+			suspicions = append(suspicions, s.excused...)
 		}
 		cases := d.cases(suspicions)
 		return slices.Concat(d.found.list, suspicions), cases
