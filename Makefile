@@ -80,10 +80,11 @@ screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
 	$(GO) test -C tools -tags integration -count 1 -v -run 'Browser|Pictures|Playground' \
 		-artifacts -outputdir '$(CURDIR)' ./reports/page
 
-docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record and the README's image
+docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record and the README's images
 	$(GO) test -count 1 ./cli -run TestGeneratedDocs -update-docs
 	$(GO) test -count 1 -tags integration ./internal/app ./tests/applications -run TestCausePages -update
 	$(GO) test -count 1 ./internal/testkit/causepage ./tests/released -update
+	./scripts/draw-finding.sh
 
 SITE ?= site
 site: ## the playground for any host of static files, in ./site
