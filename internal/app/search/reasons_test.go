@@ -35,7 +35,7 @@ func TestWordingOfReasons(t *testing.T) {
 }
 
 func TestTheReferenceHasEveryReason(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/application-passes.md")
+	page, err := os.ReadFile("../../../docs/reference/reason-codes.md")
 	if err != nil {
 		t.Fatal(err)
 	}
