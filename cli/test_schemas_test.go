@@ -45,7 +45,9 @@ func TestSchemas(t *testing.T) {
 }
 
 // runSQL returns a command that executes the SQL in an environment variable.
-func runSQL(variable string) string { return fmt.Sprintf(`psql -qX "$DATABASE_URL" -c "$%s"`, variable) }
+func runSQL(variable string) string {
+	return fmt.Sprintf(`psql -qX "$DATABASE_URL" -c "$%s"`, variable)
+}
 
 func mustRunShell(t *testing.T, env []string, script string) {
 	t.Helper()

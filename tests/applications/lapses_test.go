@@ -31,7 +31,8 @@ func TestWithoutAnInvariantAHarmlessLapseIsASuspicion(t *testing.T) {
 			}
 			r := searchWithoutInvariant(t, p, command, "").report
 			hasCause := func(d judge.Defect) bool { return d.Violation.Cause == string(c.cause) }
-			if all := slices.Concat(r.Defects, r.Suspicions); r.ExitCode != want || !slices.ContainsFunc(all, hasCause) {
+			all := slices.Concat(r.Defects, r.Suspicions)
+			if r.ExitCode != want || !slices.ContainsFunc(all, hasCause) {
 				t.Errorf("got the exit code %d and %v, want %d and %s", r.ExitCode, all, want, c.cause)
 			}
 		})

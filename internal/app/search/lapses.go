@@ -15,8 +15,8 @@ import (
 
 // lapseRemarks has those causes, with what the suspicion adds to its summary.
 var lapseRemarks = map[causes.ID]string{
-	causes.RenewalStops: " Runs with long pauses did no more than serial runs do, so the data seems to protect itself. " +
-		"To require the renewal all the same, add: --serial",
+	causes.RenewalStops: " Runs with long pauses did no more than serial runs do, so the data seems to protect " +
+		"itself. To require the renewal all the same, add: --serial",
 	causes.ForeignRelease: " The pause has already let both workers in, and a comparison with serial runs shows no " +
 		"further damage. To fail on such a pause, add: --serial --fail-on limit",
 }
@@ -36,7 +36,8 @@ func (s Search) excuses(f *finding.Finding) bool {
 // excuseLapses turns the search's failures into suspicions and returns them, if each follows a lapse and passes with
 // serial runs as the invariant. It adds its own runs to the budget.
 func (d *driver) excuseLapses(ctx context.Context, s Search, runner Runner) []*finding.Finding {
-	failures := slices.DeleteFunc(slices.Clone(d.found.list), func(f *finding.Finding) bool { return !d.found.fails(f) })
+	isTolerated := func(f *finding.Finding) bool { return !d.found.fails(f) }
+	failures := slices.DeleteFunc(slices.Clone(d.found.list), isTolerated)
 	isOtherBug := func(f *finding.Finding) bool { return !followsLapse(f) }
 	if !d.maySuspect() || slices.ContainsFunc(failures, isOtherBug) {
 		return nil
