@@ -43,7 +43,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	},
 	{
 		"a foreign release is only a limit", "causes/table.go",
-		`ID: "foreign-release", Severity: checks.Bug`, `ID: "foreign-release", Severity: checks.Limit`,
+		`ID: ForeignRelease, Severity: checks.Bug`, `ID: ForeignRelease, Severity: checks.Limit`,
 		"the bug is missed",
 	},
 	{
