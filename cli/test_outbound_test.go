@@ -130,7 +130,8 @@ func TestSuspicionsFailNothing(t *testing.T) {
 	if err := json.Unmarshal(text, &report); err != nil || len(report.Suspicions) != 1 || len(report.Findings) > 0 {
 		t.Fatalf("%v: %s", err, text)
 	}
-	if page, _ := os.ReadFile(report.Suspicions[0].Timeline); !strings.Contains(string(page), "Difference from") {
+	page, _ := os.ReadFile(report.Suspicions[0].Timeline)
+	if !strings.Contains(string(page), "SUSPECT") || !strings.Contains(string(page), "Difference from") {
 		t.Errorf("the page %q is missing, or shows no suspicion", report.Suspicions[0].Timeline)
 	}
 	xml, _ := os.ReadFile(junit)
