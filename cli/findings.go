@@ -35,19 +35,26 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 	if f.out == "" || found.Timeline == nil {
 		return nil
 	}
-	path := filepath.Join(f.out, testVerb, unsafeInPath.ReplaceAllString(found.Run.Lock, "_"), found.Name+".html")
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+	dir := filepath.Join(f.out, testVerb, unsafeInPath.ReplaceAllString(found.Run.Lock, "_"))
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	found.Run.Report = path
+	found.Run.Report = filepath.Join(dir, found.Name+".html")
 	found.Quote(".", f.secrets())
 	stored := found.Stored()
 	stored.Arguments = strings.TrimPrefix(f.replay(&found.Plan), testPrefix())
 	stored.Redacted = !f.canRestore(stored.Arguments)
-	if err := intoFile("--out", path, stored.WriteHTML); err != nil {
-		return err
+	writeJSON := func(w io.Writer) error { return json.NewEncoder(w).Encode(stored) }
+	for _, name := range found.Names() {
+		path := filepath.Join(dir, name)
+		if err := intoFile("--out", path+".html", stored.WriteHTML); err != nil {
+			return err
+		}
+		if err := intoFile("--out", path+".json", writeJSON); err != nil {
+			return err
+		}
 	}
-	return intoFile("--out", withExtension(path, ".json"), func(w io.Writer) error { return json.NewEncoder(w).Encode(stored) })
+	return nil
 }
 
 // canRestore reports whether the environment has every secret that was taken out of the arguments.
@@ -84,12 +91,14 @@ func isRunDirectory(dir string) bool {
 }
 
 func onlyFinding(dir string, entries []os.DirEntry) (path string, stored *finding.Stored, _ error) {
-	var paths []string
+	var files, paths []string
 	for _, entry := range entries {
-		if entry.IsDir() || filepath.Ext(entry.Name()) != ".json" {
-			continue
+		if !entry.IsDir() && filepath.Ext(entry.Name()) == ".json" {
+			files = append(files, filepath.Join(dir, entry.Name()))
 		}
-		if file, f, _ := readFinding(filepath.Join(dir, entry.Name())); f != nil { // other files may be anything
+	}
+	for _, file := range files {
+		if _, f, _ := readFinding(file); f != nil && !f.IsAlias(file, files) { // other files may be anything
 			path, stored = file, f
 			paths = append(paths, file)
 		}

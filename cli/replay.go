@@ -28,7 +28,7 @@ PATH can also be the report of a finding of holdfast test. The stored command is
 printed and run in the current directory, so replay only files that you trust. The exit
 code is that of holdfast test: 10 while the bug is there.`,
 		Example: `  holdfast replay runs/kleppmann-gc-pause/basic/sim-1
-  holdfast replay runs/test/job.py/race.html`,
+  holdfast replay runs/test/job.py/stale-read.html`,
 		Args: oneArg("path"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if path, finding, err := readFinding(args[0]); err != nil {

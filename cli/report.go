@@ -35,7 +35,7 @@ the application is not run.`,
 		Example: `  holdfast report runs/kleppmann-gc-pause/basic/sim-1
   holdfast report runs/kleppmann-gc-pause/basic/sim-1 -o pause.html
   holdfast report runs/kleppmann-gc-pause/basic/sim-1 --png pictures
-  holdfast report runs/test/job.py/race.json -o race.html`,
+  holdfast report runs/test/job.py/stale-read.json -o finding.html`,
 		Args: oneArg("run directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if path, finding, err := readFinding(args[0]); err != nil {

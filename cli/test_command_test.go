@@ -242,7 +242,7 @@ func TestApplicationFromAFileWithABaseline(t *testing.T) {
 	programIn(t, dir, env, "test").want(t, exitUsage, "--update-baseline")
 	put(t, filepath.Join(dir, "known.json"), `{"schema": "holdfast/baseline/v1", "findings": []}`)
 	programIn(t, dir, env, "test", "--junit", "r.xml", "-o", "r.json", "--annotations").
-		want(t, reports.ExitViolation, "::error file=job.py,", "Report: runs/test/job.py/race.html")
+		want(t, reports.ExitViolation, "::error file=job.py,", "Report: runs/test/job.py/rerun-after-release.html")
 	if err := wellFormed(filepath.Join(dir, "r.xml")); err != nil || !strings.Contains(read(t, filepath.Join(dir, "runs/test/job.py/race.html")), "job.py:11") {
 		t.Errorf("the JUnit file or the timeline is incomplete: %v", err)
 	}

@@ -32,6 +32,36 @@ func countFaults(n int, name string) string {
 	return fmt.Sprintf("%d %s", n, noun.Plural)
 }
 
+// briefCoverage is [Gate.coverage] in one line.
+func (g *Gate) briefCoverage() string {
+	c := g.report().Coverage()
+	if c == nil || g.ExitCode != ExitExpected {
+		return ""
+	}
+	parts := []string{cmp.Or(strings.ReplaceAll(c.Programs, ",", " "), text.Count(c.Workers, "worker"))}
+	add := func(n int, phrase string) {
+		if n > 0 {
+			parts = append(parts, phrase)
+		}
+	}
+	add(c.Struck(), text.Count(c.Struck(), "fault")+" at "+text.Count(c.Requests, "point"))
+	if c.Struck()+c.Pairs == 0 {
+		parts[0] += " without a fault"
+	}
+	add(c.Missed, fmt.Sprint(c.Missed, " more not injected"))
+	add(c.Pairs, text.Count(c.Pairs, "pair")+" of faults")
+	add(c.Takeovers, text.Count(c.Takeovers, "takeover"))
+	switch {
+	case c.Orders == nil:
+	case c.Orders.All > 0:
+		parts = append(parts, "all orders")
+	default:
+		parts = append(parts, text.Count(c.Orders.Runs, "order"))
+	}
+	add(len(c.Compared), "compared: "+listBriefly(c.Compared))
+	return strings.Join(parts, ", ")
+}
+
 // coverage returns what the passing search of an application has tested, or "".
 func (g *Gate) coverage() string {
 	c := g.report().Coverage()
@@ -77,9 +107,13 @@ func (g *Gate) coverage() string {
 
 // listBriefly lists the first few names, and counts the others.
 func listBriefly(names []string) string {
-	const maxNames = 6
-	if len(names) > maxNames {
-		return fmt.Sprintf("%s and %d more", clip(strings.Join(names[:maxNames], ", ")), len(names)-maxNames)
+	const maxNames, maxLength = 6, 200
+	n := min(len(names), maxNames)
+	for n > 1 && len(strings.Join(names[:n], ", ")) > maxLength {
+		n--
+	}
+	if n < len(names) {
+		return fmt.Sprintf("%s and %d more", clip(strings.Join(names[:n], ", ")), len(names)-n)
 	}
 	return clip(strings.Join(names, ", "))
 }

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,6 +22,7 @@ func TestCoverageIsInPlainWords(t *testing.T) {
 		{Workers: 2, Requests: 1, Faults: map[string]int{"crash": 1}, Quick: true},
 		{Workers: 2, Requests: 4, Faults: everyFault},
 		{Faults: map[string]int{"from-a-later-version": 2}},
+		{Programs: "web=2,worker=1", Workers: 3, Pairs: 2, Takeovers: 1, Compared: []string{"table orders"}},
 		{Missed: 2},
 		{Expiries: 4},
 		{Orders: &judge.Orders{Runs: 3, All: 6}},
@@ -28,13 +30,35 @@ func TestCoverageIsInPlainWords(t *testing.T) {
 		{Orders: &judge.Orders{Runs: 60}},
 		{Locks: []string{"day (marker)"}, OtherKeys: []string{"mutex (housekeeping)"}},
 		{OtherKeys: []string{"n (data)"}},
+		{Locks: slices.Repeat([]string{strings.Repeat("long-", 15)}, 4)},
 	} {
 		var out strings.Builder
-		if err := (&Gate{Cases: []Case{{Coverage: &c}}}).Text(&out, TextOptions{}); err != nil {
+		gate := &Gate{Cases: []Case{{Coverage: &c}}}
+		if err := gate.Text(&out, TextOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		_, footer, _ := strings.Cut(out.String(), "\n")
-		all.WriteString(footer)
+		all.WriteString(footer + "in full: " + gate.coverage() + "\n")
 	}
 	golden.Check(t, "coverage.txt", all.String())
+}
+
+func TestEachOmissionIsPrintedOnce(t *testing.T) {
+	gate := &Gate{Cases: []Case{{
+		Omitted: []string{"key a", "key b", "key c", "probes", "a remark", "another remark", "of an older version"},
+		OmittedCodes: []judge.Reason{
+			"possible-lock", "possible-lock", "possible-lock", judge.ProbesOfPrograms, judge.RunRemark, judge.RunRemark,
+		},
+	}}}
+	gate.Settle()
+	var got []string
+	for _, gap := range gate.gaps() {
+		if gap.State == judge.Tolerated {
+			got = append(got, gap.Reason)
+		}
+	}
+	want := []string{"key a (and 2 more of this kind)", "a remark", "another remark", "of an older version"}
+	if !slices.Equal(got, want) || len(gate.NotTested) < len(gate.Cases[0].Omitted) {
+		t.Errorf("got %q, want %q; the result must keep all of %v", got, want, gate.NotTested)
+	}
 }

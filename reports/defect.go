@@ -45,8 +45,11 @@ func (p *page) defect(d judge.Defect) {
 	p.heading(severityLabel(d.Severity), d.Title)
 	p.evidence(d, "  Invariant: ")
 	names := violationNames(d)
-	if d.Check != judge.InvariantCheck { // an application has no scenarios
+	switch cause := d.Violation.Cause; {
+	case d.Check != judge.InvariantCheck: // an application has no scenarios
 		names += " in " + scenarioList(d)
+	case cause != "" && cause != d.Kind:
+		names += ", cause: " + cause
 	}
 	p.addWrapped("  VIOLATION ", clip(names))
 }

@@ -213,7 +213,27 @@ func (g *Gate) gaps() []judge.Gap {
 			all[i].Scenario += fmt.Sprintf(" and %d more", n)
 		}
 	}
-	return mergeChecks(all)
+	return mergeCodes(mergeChecks(all))
+}
+
+// mergeCodes reduces an application's omissions to those on which its author can act, and to the first with each code.
+func mergeCodes(gaps []judge.Gap) []judge.Gap {
+	var all []judge.Gap
+	more := map[int]int{}
+	for _, gap := range gaps {
+		i := slices.IndexFunc(all, func(o judge.Gap) bool { return o.Lock == gap.Lock && o.Code == gap.Code })
+		switch {
+		case gap.Code == judge.ProbesOfPrograms:
+		case i < 0, gap.Code == "", gap.Code == judge.RunRemark:
+			all = append(all, gap)
+		default:
+			more[i]++
+		}
+	}
+	for i, n := range more {
+		all[i].Reason += fmt.Sprintf(" (and %d more of this kind)", n)
+	}
+	return all
 }
 
 // mergeChecks reduces the tolerated gaps of one scenario to the first: a run in which little

@@ -53,7 +53,7 @@ func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 	if g.report().OnApplication() && !opt.AllInFull && slices.ContainsFunc(defects, isToleratedLimit) {
 		p.labeled("", "", showLimits)
 	}
-	if !short && (len(g.NotTested)+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.coverage() != "") {
+	if !short && (len(g.gaps())+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.coverage() != "") {
 		p.add("")
 	}
 	p.gateFooter(g)
@@ -85,7 +85,7 @@ func (p *page) gateFooter(g *Gate) {
 	if text := g.lockKeys(); text != "" {
 		p.labeled("LOCKS", "", text)
 	}
-	if text := g.coverage(); text != "" {
+	if text := g.briefCoverage(); text != "" {
 		p.labeled("COVERED", "", text)
 	}
 	gaps := g.gaps()

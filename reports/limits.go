@@ -23,8 +23,7 @@ var leaseHazards = map[string]string{
 }
 
 // showLimits explains why an application passes with limits, and how to see more of them.
-const showLimits = "A design limit remains even if the lock is used correctly, so it does not fail the test. " +
-	"To see the steps and a fix, add --show-limits (in a test, show_limits or showLimits)."
+const showLimits = "No lock prevents that. --show-limits (show_limits, showLimits) prints steps and fix."
 
 func isToleratedLimit(d judge.Defect) bool {
 	return d.Severity == checks.Limit && d.State == judge.Tolerated

@@ -142,14 +142,17 @@ func (k *findings) mayHideBug() bool {
 	})
 }
 
-// name names each finding after its kind, and adds the cause if that name is taken.
+// name names each finding after its cause. Its alias is its kind, with the cause if an earlier finding has that kind.
 func (k *findings) name() {
 	isTaken := map[causes.ID]bool{}
 	for _, f := range k.list {
-		f.Name = string(f.Kind())
+		f.Name, f.Alias = string(f.Cause()), string(f.Kind())
 		if isTaken[f.Kind()] {
-			f.Name += "-" + string(f.Cause())
+			f.Alias += "-" + string(f.Cause())
 		}
 		isTaken[f.Kind()] = true
+		if k.has(causes.ID(f.Alias)) {
+			f.Alias = ""
+		}
 	}
 }

@@ -58,7 +58,7 @@ const (
 	FailsWithoutFault   judge.Reason = "fails-without-fault"
 	NoInvariant         judge.Reason = "no-invariant"
 	PossibleLock        judge.Reason = "possible-lock"
-	RunRemark           judge.Reason = "run-remark"
+	RunRemark           judge.Reason = judge.RunRemark
 	EndlessProgram      judge.Reason = "endless-program"
 	PostponedWork       judge.Reason = "postponed-work"
 	IdleHandler         judge.Reason = "idle-handler"
@@ -89,7 +89,8 @@ const (
 	RecoveryUnjudged    judge.Reason = "recovery-unjudged"
 	SideConnection      judge.Reason = "side-connection"
 	NoRedelivery        judge.Reason = "no-redelivery"
-	ProbesOfPrograms    judge.Reason = "probes-of-programs"
+	ProbesOfPrograms    judge.Reason = judge.ProbesOfPrograms
+	UncheckedLease      judge.Reason = "unchecked-lease"
 	DefaultAnswers      judge.Reason = "default-answers"
 )
 
@@ -168,7 +169,10 @@ var wording = map[judge.Reason]string{
 		"or fails without a fault. " + extensionAdvice,
 	LockLeftBehind: "%s can leave %s without a TTL, and no later replica got that lock, so it may stay taken " +
 		"for ever. Give it a TTL, or declare it with --lock-key or --data-key. The run is %s",
-	NoRedelivery: "a redelivery of the work of %s: no other replica took it up within %s of a fault",
+	NoRedelivery: "a redelivery of the work of %s: no other replica took it up within %s of a fault. " +
+		"If the queue should redeliver it, shorten its timeout for the test",
+	UncheckedLease: "the lease of %s, which lasts %s: nobody holds it during the work that the invariant sees. " +
+		"To test it, state an invariant about the work that it guards",
 	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
 		"holder: only the search of a single program has them",
 
@@ -185,8 +189,8 @@ var wording = map[judge.Reason]string{
 		"because no invariant states what must hold. State one with --once, --check or --serial",
 	PossibleLock:   "%s",
 	RunRemark:      "%s",
-	EndlessProgram: "what the program does after its first %s: it does not end, and --for sets no other time",
-	PostponedWork:  "work that a handler postpones by over a minute",
+	EndlessProgram: "what the program does after its first %s: --for sets a longer time",
+	PostponedWork:  "work that a handler postpones by over a minute: --for sets a longer time",
 	IdleHandler:    "the handler of request %d: it neither took a lock nor changed data (%s)",
 	BufferedOutput: "a crash after an effect, such as sending an email, and before the line that reports it: " +
 		"the program prints only after its last request. " +
@@ -207,15 +211,14 @@ var wording = map[judge.Reason]string{
 	BehindLimit: "whether a bug hides behind a design limit: " +
 		"a run that was to rule the limit out had no verdict",
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
-		"other runs break the invariant too, and may have another cause",
+		"other runs break the invariant too, and may have another cause. Fix the known one first",
 	SideConnection: "what the program does with %s: that was not named with --real, " +
 		"so connections to it were refused%s",
 	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
 		"the length of such a lease is not known, so the pauses may be shorter",
-	OtherPlans: "any other fault or order: --plan runs only this one. Leave it out for a search",
-	QuickSearch: "what a search without --quick adds: every fault at every point, failovers, second faults, " +
-		"and more orders and probes",
-	StalePlan: "the saved plan %s: it no longer fits the program, so it can be deleted",
+	OtherPlans:  "any other fault or order: --plan runs only this one. Leave it out for a search",
+	QuickSearch: "what a search without --quick adds: all faults and failovers, and more orders",
+	StalePlan:   "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
 		"and a longer run is too large or fails without a fault. " + extensionAdvice,
 	NoNewcomer: "a worker that starts after a crash: a longer run with one more worker is too large, " +
@@ -223,7 +226,7 @@ var wording = map[judge.Reason]string{
 	PatientWaiters: "waiters that give up after more than %s: their polls make a longer pause too costly. " +
 		"Let them poll less often, or give up sooner",
 	MoreStartupFaults: "%d further faults while a replica starts: --faults 2 tries them",
-	NoRevisit:         "a request that returns to a replica after another replica has had one: that needs --workers 3",
+	NoRevisit:         "a request that returns to a replica: that needs --workers 3, or --scale NAME=3",
 	RecoveryOnServers: "whether a fresh worker gets through a day after a fault: that needs the simulated Redis",
 	RecoveryInRealTime: "why a fresh worker does not get through a day after a fault. That is a bug, " +
 		"unless a real server, where no time has passed, keeps a lease. The run is %s",

@@ -71,7 +71,7 @@ func searchCase(p *program, e *evidence, b *budget, unknown reason) judge.Case {
 		Searched: b.made(), Coverage: &e.coverage, Repeat: p.Replay(nil),
 	}
 	for _, omitted := range e.untested {
-		c.Omitted = append(c.Omitted, omitted.text)
+		c.Omitted, c.OmittedCodes = append(c.Omitted, omitted.text), append(c.OmittedCodes, omitted.code)
 		if !slices.Contains(e.coverage.Omitted, omitted.code) {
 			e.coverage.Omitted = append(e.coverage.Omitted, omitted.code)
 		}

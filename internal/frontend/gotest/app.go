@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -180,9 +181,10 @@ func saveTimeline(t *testing.T, f *finding.Finding, secrets secret.Redactor) err
 	}
 	f.Run.Report = filepath.Join(t.ArtifactDir(), f.Name+".html")
 	f.Quote(".", secrets)
-	file, err := os.Create(f.Run.Report)
-	if err != nil {
-		return err
+	var page bytes.Buffer
+	err := f.WriteHTML(&page)
+	for _, name := range f.Names() {
+		err = errors.Join(err, os.WriteFile(filepath.Join(t.ArtifactDir(), name+".html"), page.Bytes(), 0o666))
 	}
-	return errors.Join(f.WriteHTML(file), file.Close())
+	return err
 }

@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -16,7 +19,7 @@ import (
 // report, so one that cannot be generated is omitted.
 func (t *test) timelines(ctx context.Context) []string {
 	if t.App != nil {
-		return pagesIn(t.out)
+		return withoutAliases(pagesIn(t.out))
 	}
 	gate, err := t.result()
 	if err != nil {
@@ -41,6 +44,14 @@ func (t *test) timelines(ctx context.Context) []string {
 	}
 	slices.Sort(pages)
 	return slices.Compact(pages)
+}
+
+// withoutAliases leaves out the pages that are copies of a finding's page.
+func withoutAliases(pages []string) []string {
+	return slices.DeleteFunc(slices.Clone(pages), func(page string) bool {
+		stored, err := finding.Read(os.OpenFile, strings.TrimSuffix(page, ".html")+".json")
+		return err == nil && stored.IsAlias(page, pages)
+	})
 }
 
 func pagesIn(dir string) (pages []string) {

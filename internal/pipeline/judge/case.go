@@ -48,6 +48,8 @@ type Case struct {
 	Classes int `json:"classes,omitempty"`
 	// Omitted describes what the suite leaves out for this lock.
 	Omitted []string `json:"omitted,omitempty"`
+	// OmittedCodes has the code of each, if the case is an application's search.
+	OmittedCodes []Reason `json:"omitted_codes,omitempty"`
 	// Coverage is set for the search of an application.
 	Coverage *Coverage `json:"coverage,omitempty"`
 	// Picture is the timeline of a failed case. It is stored here because merging shards has

@@ -45,6 +45,14 @@ type Coverage struct {
 // Reason is the stable code of a sentence that qualifies the result of an application's search.
 type Reason string
 
+// The reasons that reports treat specially. Package search has the others.
+const (
+	// RunRemark is the code of several unrelated sentences.
+	RunRemark Reason = "run-remark"
+	// ProbesOfPrograms applies to every test of several programs, and no option changes that.
+	ProbesOfPrograms Reason = "probes-of-programs"
+)
+
 // Orders is what the runs without faults have covered of the orders of requests.
 type Orders struct {
 	Runs int `json:"runs"`

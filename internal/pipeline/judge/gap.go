@@ -16,6 +16,8 @@ type Gap struct {
 	// Check is the inconclusive check. Only a gap that has one can be accepted in a baseline.
 	Check  string `json:"check,omitempty"`
 	Reason string `json:"reason"`
+	// Code is set for what an application's search has omitted.
+	Code Reason `json:"code,omitempty"`
 	// State is New if the gap makes the result unknown.
 	State State `json:"state"`
 	// Runs is the number of runs with this gap, and Repeat reproduces the first.
@@ -115,8 +117,12 @@ func (r *Report) collectGaps() {
 		for _, g := range r.Gaps(c) {
 			add(g)
 		}
-		for _, reason := range c.Omitted {
-			add(Gap{Lock: c.Lock, Reason: reason, State: Tolerated})
+		for i, reason := range c.Omitted {
+			gap := Gap{Lock: c.Lock, Reason: reason, State: Tolerated}
+			if i < len(c.OmittedCodes) {
+				gap.Code = c.OmittedCodes[i]
+			}
+			add(gap)
 		}
 	}
 	runs := r.runsByScenario()
