@@ -165,11 +165,12 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 		defer func() { err = errors.Join(err, drop()) }()
 	}
 	if s.Postgres {
-		if s.Migrate != "" && !f.quiet {
-			fmt.Fprintln(io.err, "holdfast: running the migration")
-		}
+		migration := &progress{w: io.err, what: "running the migration"}
+		migration.style, migration.color = progressStyleFor(io.err, f.quiet || s.Migrate == "")
+		migration.start()
 		setting := runner.Setting{Context: ctx, Deployment: s.Deployment, Locks: facts.NewWatcher(&facts.Profile{})}
 		remove, failed := program.CreateDatabase(setting)
+		migration.end()
 		if failed != nil {
 			return nil, failed
 		}

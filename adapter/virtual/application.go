@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"os/exec"
+	"time"
 )
 
 // Application makes a [Program] an ordinary application rather than an adapter: the processes
@@ -45,6 +46,8 @@ type Application struct {
 	// GoRun builds the package of a command "go run" that a process is about to execute. It returns
 	// the Args and the Dir of the program to execute instead. No virtual time passes meanwhile.
 	GoRun func(*exec.Cmd) (*exec.Cmd, error)
+	// CPULimit, if not 0, is the CPU time that each process may use. It replaces the limits that detect a busy loop.
+	CPULimit time.Duration
 
 	_ struct{} // named fields only
 }

@@ -44,7 +44,7 @@ type checkpoint struct {
 }
 
 // These bound the memory of the checkpoints, and the time that is spent on useless ones.
-const maxDepth, maxBranches, maxAttempts, maxSurplusMisses = 6, 3, 3, 3
+const maxDepth, maxBranches, maxAttempts, maxSurplusMisses = 12, 3, 3, 3
 
 // close kills the processes of a checkpoint and of all later ones.
 func (c *checkpoint) close() {

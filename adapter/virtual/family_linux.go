@@ -101,6 +101,7 @@ func (p *Process) supervise() error {
 		p.recording = &recording{base: &checkpoint{}, next: step{input: p.inputDigest()}}
 	}
 	w := watchdog{stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, application: true, unblock: p.unblock}
+	w.cpuLimit = p.Application.CPULimit
 	for {
 		if err := p.settle(&w); err != nil || p.kept || p.ctx.Err() != nil {
 			return err

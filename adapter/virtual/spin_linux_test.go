@@ -148,3 +148,16 @@ func TestSlowEndlessLoopIsReported(t *testing.T) {
 		t.Errorf("%+v", h)
 	}
 }
+
+func TestCPULimitReplacesTheUsualLimits(t *testing.T) {
+	defer func(step, run time.Duration) { maxCPUPerStep, maxCPUPerRun = step, run }(maxCPUPerStep, maxCPUPerRun)
+	maxCPUPerStep, maxCPUPerRun = time.Millisecond, time.Millisecond
+	const computes = "import time\nwhile time.process_time() < 0.7: sum(range(9999))"
+	for limit, want := range map[time.Duration]string{time.Minute: "exit status 0", time.Millisecond: "more than 1ms"} {
+		application := &Application{CPULimit: limit}
+		h := runProgram(t, Program{Args: []string{"python3", "-S", "-c", computes}, Application: application})
+		if h.err == nil || !strings.Contains(h.err.Error(), want) {
+			t.Errorf("with a limit of %v: %+v", limit, h)
+		}
+	}
+}

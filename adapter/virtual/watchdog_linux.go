@@ -21,6 +21,8 @@ type watchdog struct {
 	// application is set for a program whose child processes run in virtual time.
 	application bool
 	unblock     func() (progress bool, err error) // may be nil
+	// cpuLimit is [Application.CPULimit].
+	cpuLimit time.Duration
 
 	questions int
 	idle      int // consecutive checks at which nothing ran
@@ -91,6 +93,9 @@ func (w *watchdog) check() error {
 		return unable("it is waiting for a child process, which runs in real time: run that program directly, or with exec in a script")
 	case w.idle >= maxIdleChecks:
 		return unable("it is blocked on something that virtual time does not see, such as a terminal, a pipe, a signal or a raw system call")
+	case w.cpuLimit > 0 && used > w.cpuLimit:
+		return fmt.Errorf("it used more than %v of CPU time", w.cpuLimit)
+	case w.cpuLimit > 0:
 	case used-w.start > maxCPUPerStep:
 		return fmt.Errorf("it used %v of CPU time without waiting for anything, %w", maxCPUPerStep, errBusy)
 	case used > maxCPUPerRun:

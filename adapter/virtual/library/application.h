@@ -3,6 +3,7 @@
 #ifndef HOLDFAST_APPLICATION_H
 #define HOLDFAST_APPLICATION_H
 #include "turns.h"
+#include <string.h>
 #include <limits.h>
 #include <sys/socket.h>
 #pragma GCC visibility push(hidden)
@@ -139,6 +140,17 @@ void stamp(int dir, const char *path), watch_time(int fd), stamp_open_files(void
 // Only a connect system call that has this as its fourth argument is allowed.
 enum { CONNECT_KEY = 0x686f6c64 };
 void forbid_connections(void);
+
+// has_prefix is false for a null prefix, such as an environment variable that is not set.
+static inline int has_prefix(const char *text, const char *prefix) {
+	return prefix && !strncmp(text, prefix, strlen(prefix));
+}
+
+// restore_environment returns a child's environment with the variables that save_environment has found. Its buffer
+// needs environment_size entries.
+void save_environment(void);
+int environment_size(char *const env[]);
+char *const *restore_environment(char *const env[], char *buffer[]);
 
 // The descriptor that leads to the simulator is recognized by its inode.
 void note_simulator(int fd);

@@ -17,8 +17,6 @@ enum use { READ, WRITE, OPEN, BEGIN, MODIFY, COMMIT, LIST, REMOVE, RENAME };
 // An operation on a directory takes next to no time, so that it does not move the times in saved plans.
 enum { ACCESS_TIME = 100000, DIRECTORY_TIME = 1000 };
 
-static int has_prefix(const char *text, const char *prefix) { return prefix && !strncmp(text, prefix, strlen(prefix)); }
-
 static int has_suffix(const char *text, const char *suffix) {
 	size_t n = strlen(text), m = strlen(suffix);
 	return n >= m && !strcmp(text + n - m, suffix);
@@ -53,6 +51,15 @@ const char *appended_file(int fd, char path[PATH_MAX]) {
 
 int is_private(const char *path) { return has_prefix(path, getenv("HOLDFAST_PRIVATE")); }
 
+// is_cached reports whether a file is in a cache directory. The project itself may be in one, as on some CI servers.
+static int is_cached(const char *path) {
+	if (!strstr(path, "cache/")) return 0;
+	char project[PATH_MAX];
+	long end = KERNEL(SYS_getcwd, project, sizeof project) - 1;
+	int is_inside = end > 0 && has_prefix(path, project) && path[end] == '/';
+	return !is_inside || strstr(path + end, "cache/");
+}
+
 // is_data reports whether a file holds data: it is in the run's directory, is being written, or
 // was written in an earlier run. Caches, and temporary files with their random names, do not.
 static int is_data(const char *path, int flags) {
@@ -60,7 +67,7 @@ static int is_data(const char *path, int flags) {
 	if (flags & O_DIRECTORY || has_suffix(path, "-journal") || has_suffix(path, "-wal") || has_suffix(path, "-shm")) return 0;
 	if (is_shared(path)) return strcmp(path, getenv("HOLDFAST_DIR") ?: "") != 0;
 	if ((flags & O_ACCMODE) == O_RDONLY || has_prefix(path, "/dev/") || has_prefix(path, "/proc/")) return 0;
-	if (strstr(path, ".pyc") || strstr(path, "cache/") || is_private(path)) return 0;
+	if (strstr(path, ".pyc") || is_cached(path) || is_private(path)) return 0;
 	if (flags & O_EXCL && has_prefix(path, getenv("TMPDIR") ?: "/tmp/")) snprintf(temporary, sizeof temporary, "%s", path);
 	return strcmp(path, temporary) != 0;
 }

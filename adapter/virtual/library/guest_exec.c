@@ -15,8 +15,6 @@
 // The library recognizes a host by its script, which the shell runs only if the library is missing.
 static char host_script[] = "echo \"holdfast: the preload library could not start $0\" >&2; exit 126";
 
-static int has_prefix(const char *text, const char *prefix) { return !strncmp(text, prefix, strlen(prefix)); }
-
 static int count_of(char *const list[]) {
 	int n = 0;
 	while (list[n]) n++;
@@ -73,7 +71,9 @@ static char **fill_host_arguments(char **to, const char *path, char *const argv[
 	return to;
 }
 
-long execute(const char *path, char *const argv[], char *const env[]) {
+long execute(const char *path, char *const argv[], char *const given[]) {
+	char *variables[environment_size(given)];
+	char *const *env = restore_environment(given, variables);
 	if (image.path && !strcmp(path, "/proc/self/exe")) path = image.path;
 	if (!needs_host(path, argv, env)) return KERNEL(SYS_execve, path, argv, env);
 	char *arguments[HOST_ARGUMENTS + count_of(argv) + 1];
@@ -94,9 +94,10 @@ static const char *search_path(const char *name, char buffer[PATH_MAX]) {
 int execve(const char *path, char *const argv[], char *const env[]) { return told(execute(path, argv, env)); }
 int execv(const char *path, char *const argv[]) { return execve(path, argv, environ); }
 
-int execvpe(const char *name, char *const argv[], char *const env[]) {
+int execvpe(const char *name, char *const argv[], char *const given[]) {
 	NEXT(execvpe);
-	char buffer[PATH_MAX];
+	char buffer[PATH_MAX], *variables[environment_size(given)];
+	char *const *env = restore_environment(given, variables);
 	const char *path = controlled() ? search_path(name, buffer) : "";
 	return needs_host(path, argv, env) ? execve(path, argv, env) : real(name, argv, env);
 }
@@ -105,8 +106,9 @@ int execvp(const char *name, char *const argv[]) { return execvpe(name, argv, en
 
 int spawn_program(__typeof__(posix_spawn) *spawn, int searches, pid_t *child, const char *name,
                   const posix_spawn_file_actions_t *actions, const posix_spawnattr_t *attributes, char *const argv[],
-                  char *const env[]) {
-	char buffer[PATH_MAX];
+                  char *const given[]) {
+	char buffer[PATH_MAX], *variables[environment_size(given)];
+	char *const *env = restore_environment(given, variables);
 	const char *path = searches ? search_path(name, buffer) : name;
 	if (!needs_host(path, argv, env)) return spawn(child, name, actions, attributes, argv, env);
 	char *arguments[HOST_ARGUMENTS + count_of(argv) + 1];

@@ -20,7 +20,7 @@ static int exists(const char *path) { return !KERNEL(SYS_faccessat, AT_FDCWD, pa
 // Libraries create and remove a few on their way, so the entries of those are reused.
 void note_created(const char *path) {
 	if (!controlled() || overflowed || strstr(path, "__pycache__")) return;
-	if (service() && is_private(path)) return; // the simulator restores those for each copy
+	if (is_private(path)) return; // the simulator restores those for each copy
 	for (int i = 0; i < MAX_CREATED; i++) {
 		if (exists(created[i])) continue;
 		snprintf(created[i], sizeof created[i], "%s", path);

@@ -80,6 +80,10 @@ func (c *comparison) restrictions(u runner.Uncopied) []runner.Uncopied {
 	u.LatePoint = 0
 	u.LateWorkers = true
 	all = append(all, u)
+	u.Imports = u.Imports || c.shift == 0
+	if c.profile.Commands > 0 {
+		all = append(all, u)
+	}
 	u.Workers = u.Workers || c.shift == 0
 	all = append(all, u)
 	u.Commands, u.Check = true, true
@@ -93,7 +97,7 @@ func (c *comparison) task(fresh bool, u runner.Uncopied) Task {
 	t := c.runner.task(search.Job{Plan: c.plan, Fresh: fresh}, u)
 	if fresh && len(c.verified) > 0 {
 		t = c.runner.task(search.Job{Plan: c.plan}, runner.NoCopies)
-		t.Setting.Verified = c.verified
+		t.Setting.Verified, t.Setting.Uncopied.Imports = c.verified, u.Imports
 	}
 	t.Setting.Shift, t.Setting.CheckShift = c.shift, c.checkShift
 	return t

@@ -19,12 +19,19 @@ func IsErrorMessage(line string) bool { return errorMessage.MatchString(line) }
 func IsStackFrame(line string) bool { return stackFrame.MatchString(line) }
 
 // Excerpt returns the lines of an output that explain a failure: the last error messages, or the
-// last lines if there is no error message.
+// last lines if there is no error message. A last message that ends with a colon keeps the lines that follow it.
 func Excerpt(lines []string) string {
 	const maxLines = 8
 	lines = slices.DeleteFunc(slices.Clone(lines), IsStackFrame)
-	if slices.ContainsFunc(lines, IsErrorMessage) {
+	for i, line := range slices.Backward(lines) {
+		if !IsErrorMessage(line) {
+			continue
+		}
+		if strings.HasSuffix(strings.TrimSpace(line), ":") {
+			return strings.Join(lines[i:min(len(lines), i+maxLines)], "\n")
+		}
 		lines = slices.DeleteFunc(lines, func(line string) bool { return !IsErrorMessage(line) })
+		break
 	}
 	return strings.Join(lines[max(0, len(lines)-maxLines):], "\n")
 }

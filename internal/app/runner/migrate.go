@@ -2,6 +2,8 @@ package runner
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -13,12 +15,24 @@ import (
 func (a *App) Migrate(s Setting) (time.Duration, error) {
 	s.Fresh, s.migrates = true, true
 	t := a.Run(plan.Plan{}, s)
-	for _, problem := range []string{t.Error, t.Unknown} {
-		if problem != "" {
-			return 0, errors.New(problem)
-		}
+	switch {
+	case t.Error != "":
+		return 0, errors.New(t.Error)
+	case strings.Contains(t.Unknown, s.CommandName()):
+		return 0, errors.New(t.Unknown)
+	case t.Unknown != "":
+		return 0, fmt.Errorf("%s could not be run: %s", s.CommandName(), t.Unknown)
 	}
 	return t.Began, nil
+}
+
+// CPULimit returns the CPU time that a process of the migration may use, or else 0 for the usual limits. Django
+// computes for minutes to apply a few hundred migrations.
+func (s *Setting) CPULimit() time.Duration {
+	if s.migrates {
+		return 20 * time.Minute
+	}
+	return 0
 }
 
 // runMigration runs the setup, and notes the next full second as the end of the migration.

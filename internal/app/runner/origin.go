@@ -22,10 +22,12 @@ type Uncopied struct {
 	Check    bool `json:",omitempty"`
 	// Databases are the databases of real servers, which are then not cloned.
 	Databases bool
+	// Imports is true if no original of a server may import code earlier than a fresh start does.
+	Imports bool `json:",omitempty"`
 }
 
 // NoCopies makes every program start afresh, and clones no database.
-var NoCopies = Uncopied{LateWorkers: true, Workers: true, Commands: true, Check: true, Databases: true}
+var NoCopies = Uncopied{LateWorkers: true, Workers: true, Commands: true, Check: true, Databases: true, Imports: true}
 
 // Origin describes an original: a process that is started once and stopped during its startup, so that each
 // run can continue a copy of it instead of starting the program again.
@@ -60,6 +62,11 @@ func (s *Setting) MayCopy(worker int) bool {
 		return !s.Fresh && !s.Uncopied.Commands
 	}
 	return !s.Fresh && (!s.Uncopied.Workers || slices.Contains(s.Verified, worker))
+}
+
+// Preloads reports whether a worker may import at its start what its first request would import.
+func (s *Setting) Preloads(worker int) bool {
+	return worker > 0 && s.MayCopy(worker) && !s.Uncopied.Imports
 }
 
 // Origin returns the origin of the actor if it starts at a time of day, or false if it must start afresh.

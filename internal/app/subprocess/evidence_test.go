@@ -105,7 +105,7 @@ func TestARefusalIsReportedAlthoughTheSetupSucceeds(t *testing.T) {
 	for name, setup := range map[string]string{
 		"Go":                goProgram(t, address) + " || true",
 		"Go in real time":   bypassing(t, address) + " || true",
-		"without variables": `env -i "$(command -v redis-cli)" -p ` + port + " ping; true",
+		"without variables": `env -i LD_PRELOAD= "$(command -v redis-cli)" -p ` + port + " ping; true",
 	} {
 		t.Run(name, func(t *testing.T) {
 			needs.Programs(t, "redis-cli")

@@ -62,7 +62,7 @@ func TestNoCommandReachesAnUnnamedServer(t *testing.T) {
 		"Go":                       {goProgram(t, tcp), tcp},
 		"Go, to a Unix socket":     {goProgram(t, local), local},
 		"Python after Go":          {goProgram(t, "$REDIS_URL") + " && " + python, tcp},
-		"Go without any variables": {"env -i " + goProgram(t, tcp), tcp},
+		"Go without any variables": {"env -i LD_PRELOAD= " + goProgram(t, tcp), tcp},
 
 		"Go in real time":                   {bypassing(t, tcp), tcp},
 		"Go in real time, to a Unix socket": {bypassing(t, local), local},

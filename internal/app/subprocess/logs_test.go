@@ -98,7 +98,7 @@ func TestAFileThatIsUsedAsDataIsNoLog(t *testing.T) {
 		"the check reads it":            {file: "a.log", check: `cat "$LOG"`},
 		"the check reads it with stdio": {file: "a.log", check: `sed -n '$=' "$LOG"`},
 		"the check asks for its size":   {file: "a.log", check: `test -s "$LOG"`},
-		"the check is not observed":     {file: "a.log", check: `env -i /bin/true`},
+		"the check is not observed":     {file: "a.log", check: `env -i LD_PRELOAD= /bin/true`},
 		"the setup removes it":          {file: "a.log", setup: `rm -f "$LOG"`},
 		"a worker asks for its size":    {file: "ledger", work: "os.path.getsize(os.environ['LOG'])"},
 		"a worker locks it":             {file: "a.log", work: "import fcntl; fcntl.flock(app_log, fcntl.LOCK_EX)"},

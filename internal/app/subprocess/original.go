@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
@@ -30,6 +29,8 @@ type original struct {
 	origin   runner.Origin
 	took     time.Duration
 	effects  []effect
+	// files is the content of its temporary directory.
+	files any
 	// passedLog is true if the program has gone on after a use of a log. requests counts how often it has opened one.
 	passedLog bool
 	requests  int
@@ -65,10 +66,9 @@ func (p *Program) Close() {
 
 // Prepare implements [runner.Actor].
 func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
-	began, revision := s.FirstStart(), p.hooks.logs.currentRevision()
-	if !slices.Equal(p.files, s.Files) || revision != p.revision || !began.Equal(p.began) {
+	if began, now := s.FirstStart(), p.conditionsOf(s); now != p.conditions || !began.Equal(p.began) {
 		p.Close()
-		p.files, p.revision, p.began = slices.Clone(s.Files), revision, began
+		p.conditions, p.began = now, began
 	}
 	// The setup may delete or create data files in ways that no copy would repeat.
 	if worker == 0 && !p.hooks.logs.areLogs(s.Files) {
@@ -108,7 +108,7 @@ func (p *Program) newOriginal(worker int, origin runner.Origin, s *runner.Settin
 func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	origin, ok := c.Origin(begin.Add(c.ClockOffset()))
 	o := p.originals[slotOf(c.Worker, origin)]
-	if !ok || o == nil || o.origin != origin || p.revision != p.hooks.logs.currentRevision() {
+	if !ok || o == nil || o.origin != origin || p.conditions.revision != p.hooks.logs.currentRevision() {
 		return nil
 	}
 	if o.requests > 0 && c.MayInterfere(o.requests, o.took) {
@@ -133,6 +133,10 @@ const startupLimit = 10 * time.Minute
 func (p *Program) startOriginal(o *original, worker int, s *runner.Setting, stopAt int, passesLogs bool) (err error) {
 	began, v := s.StartOf(o.origin), p.describe(worker, s, false)
 	v.Env = append(v.Env, originalVariable+"=1")
+	temp := p.tempDir(worker)
+	if err := temp.restore(nil); err != nil {
+		return err
+	}
 	bubble := sim.Bubble(func() {
 		time.Sleep(time.Until(began))
 		if worker > 0 {
@@ -167,7 +171,9 @@ func (p *Program) startOriginal(o *original, worker int, s *runner.Setting, stop
 		o.Original, err = process.Original()
 		o.took = time.Since(began)
 	})
-	err = errors.Join(err, bubble)
+	if err = errors.Join(err, bubble); err == nil {
+		o.files, err = temp.save()
+	}
 	if o.Original != nil && (err != nil || o.Obstacle != "") {
 		o.Close()
 		o.obstacle, o.Original = o.Obstacle, nil

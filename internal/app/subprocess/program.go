@@ -30,11 +30,24 @@ type Program struct {
 	dir           string
 	env           []string
 	keepsBeatFile bool
-	originals     map[slot]*original
-	// The originals were started for these files, this revision of the logs among them, and this time.
-	files    []string
+	// isAmongSeveral is true for a replica of one of several programs.
+	isAmongSeveral bool
+	originals      map[slot]*original
+	// The originals were started in these conditions, and for this time.
+	conditions conditions
+	began      time.Time
+}
+
+// conditions are what all originals of a program depend on.
+type conditions struct {
+	// files has the names of the data files, and revision is that of the logs among them.
+	files    string
 	revision int
-	began    time.Time
+	preloads bool
+}
+
+func (p *Program) conditionsOf(s *runner.Setting) conditions {
+	return conditions{strings.Join(s.Files, "/"), p.hooks.logs.currentRevision(), !s.Uncopied.Imports}
 }
 
 // New returns the actor of a command. It must be closed.
@@ -67,6 +80,8 @@ const (
 	// originalVariable is 1 for a program that is to be copied, whose hooks may take shortcuts. With 2,
 	// they take none but allocate the same memory: Celery orders its startup by the addresses of objects.
 	originalVariable = "HOLDFAST_ORIGINAL"
+	// preloadVariable is 1 if [runner.Setting.Preloads], and otherwise 0.
+	preloadVariable = "HOLDFAST_PRELOAD"
 )
 
 // withoutProxies are the environment variables that make clients ignore the user's proxy.
@@ -103,6 +118,10 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	if worker > 0 && userPort() == 0 && slices.ContainsFunc(p.args, usesPort.MatchString) { // so that it starts, and is recognized as a server
 		env = append(env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
 	}
+	env = append(env, preloadVariable+"=0")
+	if s.Preloads(worker) {
+		env = append(env, preloadVariable+"=1")
+	}
 	if s.Postgres {
 		env = append(env, deployment.PostgresEnvironment("")...)
 	}
@@ -116,13 +135,22 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	if s.Reseeded && worker > 0 {
 		seed += plan.MaxWorkers
 	}
+	env = slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate))
 	return virtual.Program{
 		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
-		Env:  slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate), p.env),
+		Env:  append(p.tempDir(worker).addTo(env), p.env...),
 		Dir:  p.dir,
 		Seed: seed, Slot: runner.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}
+}
+
+// tempDir returns the temporary directory of a replica among several programs. A [Service] manages its own.
+func (p *Program) tempDir(worker int) tempDir {
+	if !p.isAmongSeveral {
+		return ""
+	}
+	return p.hooks.tempDir(worker)
 }
 
 // Start implements [runner.Actor].
@@ -166,6 +194,7 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 		Examined:   func() { c.Examined(false) },
 		Seeks:      c.SeeksProcess,
 		GoRun:      p.hooks.goBuilds.runner(c.Context),
+		CPULimit:   c.CPULimit(),
 		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
 		IsLog:      func(way virtual.Way, path string) bool { return p.hooks.logs.useIn(c, way, path) },
 		Refused: func(path string) {
@@ -186,14 +215,24 @@ func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 		v.Env = append(v.Env, originalVariable+"=2")
 	}
 	begin := time.Now().Truncate(time.Microsecond)
+	temp, files := p.tempDir(c.Worker), any(nil)
 	if o := p.originalFor(c, begin); o != nil {
+		files = o.files
 		c.Copied(o.Point)
 		isLate := begin.Add(c.ClockOffset()).After(c.StartOf(o.origin))
 		if isLate && o.ReadClock {
 			c.Stale()
 		}
 		if !isLate && !c.IsOrdered() { // the steps to a later checkpoint must happen at their recorded times
-			v.Application.Checkpoints = &virtual.Checkpoints{Run: c.RunID(), Disturbed: c.Disturbed}
+			v.Application.Checkpoints = &virtual.Checkpoints{
+				Run: c.RunID(), Disturbed: c.Disturbed, Save: temp.save,
+				Restore: func(saved any) error {
+					if saved == nil { // the directory is still that of the original
+						return nil
+					}
+					return temp.restore(saved)
+				},
+			}
 		}
 		for _, e := range o.effects {
 			time.Sleep(time.Until(begin.Add(e.at)))
@@ -201,6 +240,10 @@ func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 		}
 		time.Sleep(time.Until(begin.Add(o.took)))
 		v.From = o.Original
+	}
+	if err := temp.restore(files); err != nil {
+		ended(err)
+		return i
 	}
 	setClocks(&v, begin, c.ClockOffset)
 	return i.start(v)

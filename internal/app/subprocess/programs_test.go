@@ -28,6 +28,8 @@ const (
 	// checksEarly shows its bug only if it is paused until the next sweep.
 	checksEarly = takesJobs + " done = call('GET', 'done')\n if acquire():\n  if not done: " + doesJob
 	checksLate  = takesJobs + " if acquire():\n  if not call('GET', 'done'): " + doesJob
+	mailsLater  = "\n time.sleep(1)\n if call('SET', 'mail', WORKER, 'NX', 'EX', 36000):\n" +
+		"  call('INCR', 'mails'); call('DEL', 'mail')"
 )
 
 // named returns programs that are Python scripts, from pairs of a name and a source.
@@ -70,7 +72,11 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 		},
 		"the fix of both passes": {
 			named("web", shopServer, "worker", checksLate, "clock", sweeper),
-			searchCase{has: []string{"5 replicas (web=2, clock=1, worker=2)", "takeover"}, notOmits: search.NoRedelivery},
+			searchCase{has: []string{"web=2 clock=1 worker=2", "takeover"}, notOmits: search.NoRedelivery},
+		},
+		"a lease of ten hours follows the work": {
+			named("web", shopServer, "worker", checksLate+mailsLater, "clock", sweeper),
+			searchCase{has: []string{"the lease of mail, which lasts"}},
 		},
 		"a pause outlasts the redelivery": {
 			named("web", shopServer, "worker", redelivering(100)),

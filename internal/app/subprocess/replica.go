@@ -3,8 +3,6 @@ package subprocess
 import (
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -20,9 +18,8 @@ type Service struct {
 
 	mu       sync.Mutex
 	replicas map[int]*virtual.Original
-	// The replicas were started for these files, and this revision of the logs among them.
-	files    []string
-	revision int
+	// The replicas were started in these conditions.
+	conditions conditions
 }
 
 // newService returns the actor of a server's program. It must be closed.
@@ -45,9 +42,9 @@ func (*Service) Prepare(int, runner.Origin, *runner.Setting) {}
 func (s *Service) originalFor(c *runner.Client) *virtual.Original {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if revision := s.program.hooks.logs.currentRevision(); !slices.Equal(s.files, c.Files) || revision != s.revision {
+	if now := s.program.conditionsOf(c.Setting); now != s.conditions {
 		s.Close()
-		s.files, s.revision = slices.Clone(c.Files), revision
+		s.conditions = now
 	}
 	if s.replicas[c.Worker] == nil {
 		s.replicas[c.Worker] = virtual.Unstarted()
@@ -57,17 +54,13 @@ func (s *Service) originalFor(c *runner.Client) *virtual.Original {
 
 // Start implements [runner.Actor].
 func (s *Service) Start(c *runner.Client) runner.Instance {
-	temp := filepath.Join(s.program.hooks.dir, fmt.Sprintf("tmp%02d", c.Worker))
+	temp := s.program.hooks.tempDir(c.Worker)
 	v, i := s.program.attach(c, func(err error) { reportEnd(c, err) })
-	v.Env = replicaEnvironment(v.Env, c.Port(), temp)
+	v.Env = append(temp.addTo(v.Env), fmt.Sprint(portVariable, "=", c.Port()))
 	v.Application.Service = true
 	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
-	restore := func(saved any) error {
-		files, _ := saved.(snapshot)
-		return files.restore(temp)
-	}
 	if !c.MayCopy(c.Worker) {
-		if err := restore(nil); err != nil {
+		if err := temp.restore(nil); err != nil {
 			reportEnd(c, err)
 			return i
 		}
@@ -75,8 +68,7 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 	}
 	v.From = s.originalFor(c)
 	v.Application.Checkpoints = &virtual.Checkpoints{
-		Run: c.RunID(), Disturbed: c.Disturbed,
-		Save: func() (any, error) { return takeSnapshot(temp) }, Restore: restore,
+		Run: c.RunID(), Disturbed: c.Disturbed, Save: temp.save, Restore: temp.restore,
 		Copied:    func() { c.Copied(0) },
 		SkipsFile: func(path string) bool { return c.StartsAlone() && !strings.HasPrefix(path, c.Dir) },
 	}
@@ -86,17 +78,6 @@ func (s *Service) Start(c *runner.Client) runner.Instance {
 		}
 	}
 	return i.start(v)
-}
-
-// replicaEnvironment adds the port, and a temporary directory of the replica's own, as in a
-// container. Servers leave files there that would change the next run.
-func replicaEnvironment(env []string, port int, temp string) []string {
-	for i, entry := range env {
-		if options, ok := strings.CutPrefix(entry, "JAVA_TOOL_OPTIONS="); ok {
-			env[i] = fmt.Sprintf(`JAVA_TOOL_OPTIONS="-Djava.io.tmpdir=%s" %s`, temp, options)
-		}
-	}
-	return append(env, fmt.Sprint(portVariable, "=", port), "TMPDIR="+temp, "XDG_RUNTIME_DIR="+temp)
 }
 
 const portVariable = "PORT"

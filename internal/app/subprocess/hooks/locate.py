@@ -13,6 +13,8 @@ _START = os.getcwd()
 _STANDARD = os.path.dirname(os.__file__)
 # The callers of these only started an event loop (asyncio, Twisted), or were interrupted by a finalizer.
 _DISPATCHERS = ("_run_once", "mainLoop", "__del__")
+# Only these get preload.py, because its allocations would change the order in which Celery starts.
+_SERVERS = ("gunicorn", "uwsgi", "uvicorn", "daphne", "waitress", "granian", "hypercorn")
 _shown: dict[str, str] = {}
 _installed: dict[str, bool] = {}
 _origins: weakref.WeakKeyDictionary[Any, str] = weakref.WeakKeyDictionary()
@@ -85,6 +87,13 @@ def prepare() -> str:
 
         asyncio.BaseEventLoop.create_task = create_and_note
     if os.environ.get("HOLDFAST_ORIGINAL") in ("1", "2"):
-        with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], "quick_exit.py"), "rb") as source:
-            exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_exit"})
+        _execute("quick_exit.py")
+    is_server = any(name in sys.modules for name in _SERVERS)
+    if is_server and os.environ.get("HOLDFAST_PRELOAD") == "1":
+        _execute("preload.py")
     return ""
+
+
+def _execute(hook: str) -> None:
+    with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], hook), "rb") as source:
+        exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_hook"})

@@ -192,8 +192,9 @@ func childSignal() {
 func guardedChildren() {
 	self, address := must(os.Executable()), os.ExpandEnv("DIAL=$DIAL")
 	cleared := exec.Command(self, "dial")
-	cleared.Env = []string{address}
-	for _, child := range []*exec.Cmd{cleared, exec.Command("env", "-i", address, "sh", "-c", `"$0" dial`, self)} {
+	cleared.Env = []string{address, "LD_PRELOAD="}
+	behindShell := exec.Command("env", "-i", "LD_PRELOAD=", address, "sh", "-c", `"$0" dial`, self)
+	for _, child := range []*exec.Cmd{cleared, behindShell} {
 		out, err := child.CombinedOutput()
 		assert(err != nil && strings.Contains(string(out), "network is unreachable"), err, string(out))
 	}

@@ -2,10 +2,50 @@ package subprocess
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 )
+
+// tempDir is the temporary directory of a replica. It is the replica's own, as in a container, because files that
+// were left there would change the next run. The empty value stands for a worker without one.
+type tempDir string
+
+func (h *Hooks) tempDir(worker int) tempDir {
+	return tempDir(filepath.Join(h.dir, fmt.Sprintf("tmp%02d", worker)))
+}
+
+// addTo returns an environment that leads to the directory.
+func (d tempDir) addTo(env []string) []string {
+	if d == "" {
+		return env
+	}
+	for i, entry := range env {
+		if options, ok := strings.CutPrefix(entry, "JAVA_TOOL_OPTIONS="); ok {
+			env[i] = fmt.Sprintf(`JAVA_TOOL_OPTIONS="-Djava.io.tmpdir=%s" %s`, d, options)
+		}
+	}
+	return append(env, "TMPDIR="+string(d), "XDG_RUNTIME_DIR="+string(d))
+}
+
+// save returns the content of the directory.
+func (d tempDir) save() (any, error) {
+	if d == "" {
+		return nil, nil
+	}
+	return takeSnapshot(string(d))
+}
+
+// restore puts back a result of save. It empties the directory if that is nil.
+func (d tempDir) restore(saved any) error {
+	if d == "" {
+		return nil
+	}
+	files, _ := saved.(snapshot)
+	return files.restore(string(d))
+}
 
 // snapshot is the content of a directory, parents first.
 type snapshot []snapshotEntry
