@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -129,6 +130,12 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 	}
 	if !found {
 		return usage(tryTest, "%s has no section \"test\", and no command is given after --", path)
+	}
+	// Exporting the variables also applies them to what holdfast reads itself: PORT, PATH and the secrets.
+	for _, name := range slices.Sorted(maps.Keys(f.Environment)) {
+		if err := os.Setenv(name, f.Environment[name]); err != nil {
+			return usage(tryTest, "%s: the environment variable %q cannot be set: %v", path, name, err)
+		}
 	}
 	return nil
 }

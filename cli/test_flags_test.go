@@ -146,3 +146,21 @@ func TestRangeErrorsNameTheKey(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFileExportsItsEnvironment(t *testing.T) {
+	t.Setenv("SHOP_REGION", "")
+	t.Setenv("SHOP_PASSWORD", "")
+	f, err := parseTestFlags(t, "environment: {SHOP_REGION: 7, SHOP_PASSWORD: s3cr3t-of-the-shop}")
+	if err != nil || os.Getenv("SHOP_REGION") != "7" {
+		t.Fatalf("SHOP_REGION is %q: %v", os.Getenv("SHOP_REGION"), err)
+	}
+	if replay := f.replay(nil); !strings.Contains(replay, "--config "+f.config) {
+		t.Errorf("the replay lacks the environment: %s", replay)
+	}
+	if text := f.secrets().Redact("s3cr3t-of-the-shop"); strings.Contains(text, "s3cr3t") {
+		t.Errorf("the password is not hidden: %s", text)
+	}
+	if _, err := parseTestFlags(t, "environment: {A=B: x}"); err == nil || !strings.Contains(err.Error(), `"A=B"`) {
+		t.Errorf("got %v for an invalid name", err)
+	}
+}

@@ -97,7 +97,7 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 	// The file has the first three outside the section "test".
 	const notInSection = "name baseline seed first budget show-limits"
 	// The packages send all but the server in other fields of their request.
-	const notInPackages = "name baseline command programs request migrate setup check server"
+	const notInPackages = "name baseline command programs environment request migrate setup check server"
 	const java, javaFlag = "java/src/main/java/io/holdfast/", `flag\("([\w-]+)"`
 	javaNames := slices.Concat(
 		namesInSource(t, java+"App.java", ".*", javaFlag), namesInSource(t, java+"Options.java", ".*", javaFlag))
@@ -107,14 +107,14 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 		has           []string
 		notApplicable string
 	}{
-		"flags":       {optionFlags(t), "command programs"},
+		"flags":       {optionFlags(t), "command programs environment"},
 		"JSON Schema": {schemaKeys(t), notInSection},
 		"YAML form":   {tagsOf[options.Section[time.Duration]]("yaml"), notInSection},
 		"Python":      {pythonNames, notInPackages},
 		"npm":         {nodeNames, notInPackages},
 		"Maven":       {javaNames, notInPackages},
 		"holdfast.App": {appOptions(), "name seed command once fail-on redis topology server clone-databases " +
-			"programs procfile scale postgres migrate outbound stubs serial serial-ignore"},
+			"programs procfile scale environment postgres migrate outbound stubs serial serial-ignore"},
 	} {
 		got := slices.Sorted(slices.Values(slices.Concat(c.has, strings.Fields(c.notApplicable))))
 		want := slices.Sorted(slices.Values(tagsOf[options.Options]("option")))

@@ -26,6 +26,8 @@ func (f *testFlags) replay(only *plan.Plan) string {
 		}
 	}
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
+	namesFile := len(f.Programs) > 0 && f.Procfile+f.programs == ""
+	add("config", runs.Quote(f.config), len(f.Environment) > 0 && !namesFile)
 	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers && len(f.Programs) == 0)
 	enable("postgres", f.Postgres && f.Migrate == "")
 	enable("outbound", f.Outbound && f.Stubs == "")

@@ -36,6 +36,8 @@ type Options struct {
 	Procfile string             `option:"procfile"`
 	// Scale has entries such as "worker=2", which [Options.Resolve] applies to Programs.
 	Scale []string `option:"scale"`
+	// Environment has the variables that the front end exports to all commands.
+	Environment map[string]string `option:"environment"`
 	// Requests are shell commands that send requests to the program, which is then a server.
 	Requests []string `option:"request"`
 	// Setup and Check are shell commands that run before and after each run.

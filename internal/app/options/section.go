@@ -38,6 +38,8 @@ type Section[D ~int64] struct {
 	Programs map[string]Program `yaml:"programs"`
 	Procfile string             `yaml:"procfile"`
 	Scale    []string           `yaml:"scale"`
+
+	Environment map[string]string `yaml:"environment"`
 }
 
 // Validate returns the errors that the file's JSON Schema cannot express, by key. The function has
