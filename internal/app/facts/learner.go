@@ -19,6 +19,8 @@ type Learner struct {
 	// inDatabase is true if the program takes a lock of a database.
 	inDatabase bool
 	runs       []*trace.Trace
+	// excluded has the arguments of [Learner.Exclude].
+	excluded []string
 }
 
 // NewLearner returns a learner that changes p.
@@ -66,10 +68,26 @@ func (l *Learner) Learn(t *trace.Trace) {
 	maps.DeleteFunc(p.Locks, func(pattern string, _ Lock) bool { return p.Others[pattern].Role != "" })
 	p.learnClaimLocks(l.runs)
 	p.learnCourses(t)
-	clear(p.Guarded)
-	clear(p.Unguarded)
+	l.finishProfile()
+}
+
+// Exclude makes the keys or claims with a pattern count as no locks, also in the runs that are learned later.
+func (l *Learner) Exclude(pattern string) {
+	l.excluded = append(l.excluded, pattern)
+	l.finishProfile()
+}
+
+// finishProfile removes the excluded locks, and learns what the others guard.
+func (l *Learner) finishProfile() {
+	for _, pattern := range l.excluded {
+		delete(l.profile.Locks, pattern)
+		delete(l.profile.Claims, pattern)
+		l.profile.Others[pattern] = Other{Role: RoleUnchecked}
+	}
+	clear(l.profile.Guarded)
+	clear(l.profile.Unguarded)
 	for _, run := range l.runs {
-		p.learnGuarded(run)
+		l.profile.learnGuarded(run)
 	}
 }
 

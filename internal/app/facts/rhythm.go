@@ -1,6 +1,8 @@
 package facts
 
 import (
+	"iter"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -93,6 +95,51 @@ func (f *Facts) UsersLease() (lease time.Duration) {
 		}
 	}
 	return lease
+}
+
+// LeasesApartFromWork returns the patterns of the leases that are longer than a limit, and that nobody holds between a
+// time and the end of the work that the invariant sees. Such a lease cannot guard that work.
+func (f *Facts) LeasesApartFromWork(from, limit time.Duration) (patterns []string) {
+	end, isDone := f.EndOfWork()
+	if f.Unchecked || !isDone {
+		return nil
+	}
+	for i := range f.Events {
+		if f.Events[i].At < from && f.isEffect(i) { // the work needs no request
+			from = 0
+		}
+	}
+	for _, h := range f.Holds {
+		pattern := h.Key.Pattern
+		overlapsWork := f.AnyHold(func(other *Hold) bool {
+			return other.Key.Pattern == pattern && other.To >= from && f.Events[other.Acquire].At <= end
+		})
+		if f.LockOf(h).TTL > limit && !overlapsWork && !slices.Contains(patterns, pattern) {
+			patterns = append(patterns, pattern)
+		}
+	}
+	return patterns
+}
+
+// DistancesToWork returns, for each event, the number of its worker's requests from it to the nearest one that uses
+// the invariant's data. It is the number of all events if the worker has no such request.
+func (f *Facts) DistancesToWork() []int {
+	distances := slices.Repeat([]int{len(f.Events)}, len(f.Events))
+	for _, events := range []iter.Seq2[int, trace.Event]{slices.All(f.Events), slices.Backward(f.Events)} {
+		since := map[int]int{}
+		for i, e := range events {
+			if n, isNear := since[e.Worker]; isNear && e.IsRequest() {
+				since[e.Worker] = n + 1
+			}
+			if f.IsChecked(i) {
+				since[e.Worker] = 0
+			}
+			if n, isNear := since[e.Worker]; isNear {
+				distances[i] = min(distances[i], n)
+			}
+		}
+	}
+	return distances
 }
 
 // Redelivery returns how long after the run's fault another worker has taken up the work, or 0. It has if it does that

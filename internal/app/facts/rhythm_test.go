@@ -3,13 +3,14 @@ package facts_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/testkit/textcase"
 )
 
 func TestRhythm(t *testing.T) {
-	textcase.Check(t, "testdata/rhythm", textcase.Views{"rhythm": showRhythm})
+	textcase.Check(t, "testdata/rhythm", textcase.Views{"rhythm": showRhythm, "work": showApartFromWork})
 }
 
 func showRhythm(f *facts.Facts) (lines []string) {
@@ -22,4 +23,11 @@ func showRhythm(f *facts.Facts) (lines []string) {
 	return append(lines,
 		fmt.Sprintf("work until %s; done: %t", end, isDone),
 		fmt.Sprintf("lease: %s; competes: %t", f.UsersLease(), f.Competes()))
+}
+
+func showApartFromWork(f *facts.Facts) []string {
+	return []string{
+		fmt.Sprint("long leases apart from the work: ", f.LeasesApartFromWork(6*time.Second, 10*time.Minute)),
+		fmt.Sprint("distances: ", f.DistancesToWork()),
+	}
 }

@@ -23,6 +23,7 @@ const (
 	RoleStatus    Role = "status"       // it is set without a condition and deleted, beside a real lock or unread
 	RoleData      Role = "data"         // it is created with NX and no TTL, and then changed but never deleted
 	RolePayload   Role = "payload"      // one worker creates it, and another reads it, works and deletes it
+	RoleUnchecked Role = "unchecked"    // it is a long lease that is not held during the invariant's work
 )
 
 // keyUsage counts how the runs without faults use the keys of one pattern.

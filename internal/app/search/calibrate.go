@@ -80,7 +80,9 @@ type calibration struct {
 
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
-		c.runFirst, c.requireState, c.runAlone, c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
+		c.runFirst, c.requireState, c.runAlone, c.excludeUncheckedLeases,
+		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
+		c.excludeUncheckedLeases, // a claim may show only when workers have competed for it
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
 		c.weighWork, c.weighRefusals, c.judgeCalmRuns,
 	}

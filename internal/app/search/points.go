@@ -131,15 +131,52 @@ func (p point) remoteness() remoteness {
 	return elsewhere
 }
 
-// splitPoints returns the points that get their faults in the first phase, and the others.
+// maxNear is the number of points that get their faults in the first phase.
+const maxNear = 30
+
+// splitPoints returns those points, and the others.
 func splitPoints(points []point) (near, far []point) {
-	const maxNear = 30
 	slices.SortStableFunc(points, func(a, b point) int { return cmp.Compare(a.remoteness(), b.remoteness()) })
+	advanceNearWork(points)
 	n := min(len(points), maxNear)
 	if i := slices.IndexFunc(points, func(p point) bool { return p.remoteness() == inBroker }); i > 0 {
 		n = min(n, i)
 	}
 	return points[:n], points[n:]
+}
+
+// advanceNearWork gives every second place to the points that are nearest to the invariant's data, if they would miss
+// the first phase. An installed product has hundreds of requests without a source line, and locks for other purposes.
+func advanceNearWork(points []point) {
+	if len(points) <= maxNear {
+		return
+	}
+	distances := map[*facts.Facts][]int{}
+	var nearest []int
+	for i, p := range points {
+		if distances[p.Facts] == nil {
+			distances[p.Facts] = p.DistancesToWork()
+		}
+		if distances[p.Facts][p.event] < len(p.Events) && p.remoteness() != inBroker {
+			nearest = append(nearest, i)
+		}
+	}
+	distance := func(i int) int { return distances[points[i].Facts][points[i].event] }
+	slices.SortStableFunc(nearest, func(a, b int) int { return cmp.Compare(distance(a), distance(b)) })
+	nearest = nearest[:min(len(nearest), maxNear/2)]
+	if len(nearest) == 0 || slices.Max(nearest) < maxNear {
+		return
+	}
+	var ordered []point
+	for i, p := range points {
+		if !slices.Contains(nearest, i) {
+			ordered = append(ordered, p)
+		}
+	}
+	for place, i := range nearest {
+		ordered = slices.Insert(ordered, 2*place, points[i])
+	}
+	copy(points, ordered)
 }
 
 // mayTouchLock reports whether the request touches a lock. If no lock is recognized, any write may do so.

@@ -108,6 +108,23 @@ func (e *programSet) learnRhythm(f *facts.Facts) reason {
 	return reason{}
 }
 
+// excludeUncheckedLeases leaves out the leases that guard nothing which the invariant sees, and that would make every
+// run last for their length. A large application has some, as for the mail that follows an order.
+func (c *calibration) excludeUncheckedLeases() (r result, err error) {
+	e := c.planner.programSet
+	// The run of one worker shows only the first request command, and another may do its work under the lease.
+	if e == nil || len(c.LockKeys) > 0 || c.profile.Commands > 1 {
+		return r, nil
+	}
+	for _, pattern := range c.examine(c.alone).LeasesApartFromWork(e.warmup(), slowestRhythm) {
+		lock := c.profile.Locks[pattern]
+		r.omit(UncheckedLease, lock.Example, format.Seconds(lock.TTL))
+		c.learner.Exclude(pattern)
+		e.lease = c.examine(c.alone).UsersLease()
+	}
+	return r, nil
+}
+
 // followRhythm measures the redelivery, and finds out whether the runs have room for a takeover.
 func (c *calibration) followRhythm() (r result, err error) {
 	n, e := c.planner, c.planner.programSet
