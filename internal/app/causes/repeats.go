@@ -158,6 +158,36 @@ func workInterrupted(f *facts.Facts) *Evidence {
 	return nil
 }
 
+// repeatsAfterCrash reports whether a worker has crashed right after some work, and another has then acquired a lock
+// and repeated that work. Nothing could record that the work was done, so no use of locks explains the repetition.
+//
+//	w1   acquire  work  crash
+//	w2                         acquire  work
+func repeatsAfterCrash(f *facts.Facts) bool {
+	first, second := f.Duplicate()
+	crash := f.FaultWith(trace.Crashed)
+	if first < 0 || crash == nil || crash.Worker != f.Events[first].Worker {
+		return false
+	}
+	goesOn := func(e trace.Event) bool { return e.Worker == crash.Worker && e.IsRequest() }
+	if slices.ContainsFunc(f.Events[first+1:], goesOn) {
+		return false
+	}
+	return f.Unfocused().AnyHold(func(h *facts.Hold) bool {
+		return h.Worker == f.Events[second].Worker && first < h.Acquire && h.Acquire < second
+	})
+}
+
+// unlessRepeatedAfterCrash restricts a matcher that would find something in the many locks of a large program.
+func unlessRepeatedAfterCrash(match matcher) matcher {
+	return func(f *facts.Facts) *Evidence {
+		if repeatsAfterCrash(f) {
+			return nil
+		}
+		return match(f)
+	}
+}
+
 // failedWriteIgnored applies if a worker's write was lost, and the worker went on to work that the invariant reads
 // without sending that write again.
 //

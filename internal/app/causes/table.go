@@ -230,7 +230,7 @@ var table = []Cause{
 		rules: []rule{
 			when(broken, stored(writeAfterRelease)), when(unchecked, stored(commitAfterRelease)),
 			refines(Race, writeAfterRelease), refines(Race, overwriteAfterRelease),
-			refines(Interrupted, workAfterRelease),
+			refines(Interrupted, unlessRepeatedAfterCrash(workAfterRelease)),
 		},
 	},
 	{
@@ -239,8 +239,8 @@ var table = []Cause{
 		Fix:   "Do the work only if the acquire succeeded.",
 		rules: []rule{
 			when(broken, stored(failsOpen)),
-			when(broken, stored(writeWithoutLock)), refines(Race, writeWithoutLock),
-			refines(Race, duplicateWithoutLock), refines(Interrupted, duplicateWithoutLock),
+			when(broken, unlessRepeatedAfterCrash(stored(writeWithoutLock))), refines(Race, writeWithoutLock),
+			refines(Race, duplicateWithoutLock), refines(Interrupted, unlessRepeatedAfterCrash(duplicateWithoutLock)),
 		},
 	},
 	{

@@ -202,23 +202,29 @@ func updateWithoutLock(f *facts.Facts) *Evidence {
 }
 
 // mayHaveLocked reports whether the worker of a write has asked for a lock that could guard it. A lock that is not
-// recognized shows as a request without a key, or as a change of a key that the worker changes again afterwards.
+// recognized shows as a request without a key, or as a change of a key that the worker changes in another way
+// afterwards. A consumer that takes its next job only repeats its request.
 func mayHaveLocked(f *facts.Facts, write int) bool {
 	worker := f.Events[write].Worker
 	if f.IsLocked(write) || (f.Profile.GuardsChecked() && f.HasAcquired(worker, write)) {
 		return true
 	}
-	changed, hasKey := map[trace.Location]bool{}, map[int]bool{}
+	changedBy, hasKey := map[trace.Location][]trace.Hash{}, map[int]bool{}
 	for _, a := range f.Accesses {
 		hasKey[a.Event] = true
 		if !a.ByWorker() || f.Events[a.Event].Worker != worker || a.Verb.Has(trace.Read) || f.TouchesLock(a.Event) {
 			continue
 		}
-		if a.Event > write && changed[a.Location] && f.Events[a.Event].Site != f.Events[write].Site {
+		e := &f.Events[a.Event]
+		mayUndo := slices.ContainsFunc(changedBy[a.Location], func(shape trace.Hash) bool {
+			return shape != e.Shape || e.Does(trace.Script)
+		})
+		if a.Event > write && mayUndo && e.Site != f.Events[write].Site {
 			return true
 		}
-		isPlain := f.Events[a.Event].Does(trace.Idempotent | trace.Increment)
-		changed[a.Location] = changed[a.Location] || (a.Event <= write && !isPlain)
+		if isPlain := e.Does(trace.Idempotent | trace.Increment); a.Event <= write && !isPlain {
+			changedBy[a.Location] = append(changedBy[a.Location], e.Shape)
+		}
 	}
 	for i := range write {
 		e := &f.Events[i]
