@@ -89,10 +89,11 @@ func Run(cmd *exec.Cmd) (Cost, error) {
 		done <- err
 	}()
 	var cost Cost
-	for {
+	for wait := sampleInterval; ; {
 		select {
-		case <-time.After(sampleInterval):
+		case began := <-time.After(wait):
 			cost.PeakMemory = max(cost.PeakMemory, Memory())
+			wait = max(sampleInterval, 50*time.Since(began)) // a sample of many large processes takes long
 		case err := <-done:
 			cost.CPU = cpuOf(syscall.RUSAGE_CHILDREN) - before
 			return cost, err

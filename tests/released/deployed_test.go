@@ -1,0 +1,49 @@
+//go:build linux && long
+
+package released
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/usage"
+	"github.com/holdfast-io/holdfast/internal/text"
+)
+
+var fullSearches = flag.Bool("full", false, "give each product a full search, which may take hours")
+
+// TestProducts searches each product up to its first bug, or to a pass, and logs the report and its cost.
+func TestProducts(t *testing.T) {
+	needs.Programs(t, "curl", "psql")
+	program := build(t)
+	for _, p := range products {
+		t.Run(p.name, func(t *testing.T) {
+			driver, dir := filepath.Join(root, p.driver()), t.TempDir()
+			if err := os.CopyFS(dir, os.DirFS(driver)); err != nil {
+				t.Fatal(err)
+			}
+			var output strings.Builder
+			cmd := exec.CommandContext(t.Context(), program, "test", "--first")
+			if !*fullSearches {
+				cmd.Args = append(cmd.Args, "--quick")
+			}
+			cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &output, t.Output()
+			cmd.Env = append(os.Environ(), libraries{conda: p.conda}.install(t, driver)...)
+			cost, err := usage.Run(cmd)
+			t.Logf("%.0f CPU seconds\n%s", cost.CPU.Seconds(), &output)
+			want := judge.ExitExpected
+			if p.cause != "" {
+				want = judge.ExitViolation
+			}
+			if cmd.ProcessState.ExitCode() != want || !strings.Contains(output.String(), text.CausePage(string(p.cause))) {
+				t.Errorf("got %v, want exit code %d and the cause %q", err, want, p.cause)
+			}
+		})
+	}
+}

@@ -1,0 +1,68 @@
+package released
+
+import "github.com/holdfast-io/holdfast/internal/app/causes"
+
+// product is a deployed product in the track record. Its driver is a holdfast.yaml in testdata/products/NAME.
+type product struct {
+	name, software string
+	// conda has the packages of its runtime.
+	conda string
+	// programs and invariant describe the test.
+	programs, invariant string
+	// cause is that of the finding, or "" for a pass. judgment is why that verdict is true, in Markdown.
+	cause    causes.ID
+	judgment string
+	// isUnfinished is true if no search has been seen to reach that verdict. judgment then describes how far one got.
+	isUnfinished bool
+	// attempts and obstacles describe the way to the first verdict.
+	attempts, obstacles string
+	// quick and full are what the searches cost, with the migration.
+	quick, full string
+}
+
+func (p product) driver() string { return "tests/released/testdata/products/" + p.name }
+
+const python = "python=3.12 pip"
+
+const notMeasured = "not measured"
+
+var products = []product{
+	{
+		name: "pretix", software: "pretix 2026.10.1", conda: python,
+		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
+		judgment: "An advisory lock covers the quota's check and the order",
+		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
+		quick: "18, from a dump", full: notMeasured,
+	},
+	{
+		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
+		programs: "gunicorn, RQ", invariant: "an address is allocated once, and its webhook is called once",
+		judgment: "The quick search was stopped after 60 runs without a finding", isUnfinished: true,
+		attempts: "4", obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup",
+		quick: "over 14, from a dump", full: notMeasured,
+	},
+	{
+		name: "airflow", software: "Airflow 3.3.2", conda: python,
+		programs: "the API server, two schedulers, the Dag processor", invariant: "a task's call is made once",
+		cause:    "work-interrupted",
+		judgment: "By design, a scheduler runs the orphaned task of a crashed scheduler again",
+		attempts: "3", obstacles: "a Dag file from the future; polls every second; a wrong cause at first",
+		quick: "31", full: notMeasured,
+	},
+	{
+		name: "n8n", software: "n8n 1.123.81", conda: "nodejs=22",
+		programs: "the main process, two workers", invariant: "an execution's call is made once",
+		cause:    "work-interrupted",
+		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
+		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
+		quick: "13", full: notMeasured,
+	},
+	{
+		name: "oscar", software: "django-oscar 4.2.1", conda: python,
+		programs: "gunicorn", invariant: "no more is allocated than is in stock", cause: causes.Race,
+		judgment: "Nothing locks the stock between its check and the order, as " +
+			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
+		attempts: "3", obstacles: "errors in the test's settings and request; a message that was cut short",
+		quick: "1.1", full: notMeasured,
+	},
+}
