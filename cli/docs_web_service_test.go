@@ -13,7 +13,7 @@ import (
 )
 
 // serviceFileName matches the file name that introduces a block of a web service's code.
-var serviceFileName = regexp.MustCompile("`(\\w+\\.(?:py|yaml))`")
+var serviceFileName = regexp.MustCompile("`(\\w+\\.(?:py|sql|yaml))`")
 
 func TestReadmeWebService(t *testing.T) {
 	t.Parallel()
@@ -24,7 +24,7 @@ func TestWebServiceTutorial(t *testing.T) {
 	t.Parallel()
 	want := []bool{false}
 	if needs.Long() {
-		want = append(want, true, true) // each fix takes a whole search
+		want = append(want, false, true) // each fix takes a search with faults
 	}
 	followWebServicePage(t, "../docs/tutorial-web-service.md", want)
 }
@@ -36,7 +36,7 @@ func followWebServicePage(t *testing.T, page string, want []bool) {
 	var passed []bool
 	for _, f := range fences(strings.Split(read(t, page), "\n")) {
 		switch f.language {
-		case "python", "yaml", "diff":
+		case "python", "sql", "yaml", "diff":
 			name := serviceFileName.FindStringSubmatch(f.intro)
 			if name == nil {
 				t.Fatalf("line %d: the text before the code names no file", f.first)
@@ -58,7 +58,7 @@ func followWebServicePage(t *testing.T, page string, want []bool) {
 	}
 }
 
-// webServiceEnv returns an environment in which holdfast, Flask, gunicorn and redis-py are installed.
+// webServiceEnv returns an environment in which holdfast, Flask, gunicorn, redis-py and psycopg are installed.
 func webServiceEnv(t *testing.T) []string {
 	t.Helper()
 	env := needApplications(t)
@@ -72,7 +72,7 @@ func webServiceEnv(t *testing.T) []string {
 			env[i] = "PATH=" + filepath.Dir(binary(t)) + ":" + lib + "/bin:" + path
 		}
 	}
-	return append(env, "PYTHONPATH="+lib)
+	return append(env, "PYTHONPATH="+lib+":"+filepath.Join(lib, "../../clients/lib"))
 }
 
 // applyDiff returns text with the one hunk of a diff block applied.
