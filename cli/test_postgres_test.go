@@ -49,7 +49,8 @@ func TestOwnPostgres(t *testing.T) {
 		search(t, migrate, onePlan, "--", "sh", "-c", query).want(t, reports.ExitViolation, "drew 1")
 	})
 	t.Run("a migration in real time", func(t *testing.T) {
-		const migrate = `env -i LD_PRELOAD= PATH="$PATH" psql "$DATABASE_URL" -qXc "CREATE TABLE counter AS SELECT 7 AS n"`
+		const migrate = `env -i LD_PRELOAD= PATH="$PATH" psql "$DATABASE_URL" ` +
+			`-qXc "CREATE TABLE counter AS SELECT 7 AS n"`
 		search(t, migrate, onePlan, "--", "sh", "-c", drawTicket).want(t, reports.ExitViolation, "drew 7")
 	})
 	t.Run("errors", func(t *testing.T) {

@@ -67,7 +67,8 @@ var bugs = []bug{
 	},
 	{
 		name: "limiters", software: "redis-rate-limiters 0.2.0", report: github + "otovo/redis-rate-limiters/pull/7",
-		what:      "The semaphore's keys get their expiry only at the release, so a failed holder's permit never returns",
+		what: "The semaphore's keys get their expiry only at the release, " +
+			"so a failed holder's permit never returns",
 		libraries: libraries{pip: "redis-rate-limiters==0.2.0 redis==4.6.0 pydantic==1.10.27 typing-extensions==4.16.0"},
 		args:      []string{"--workers", "2", "--once", `printed label \d+`, "--", "python3", "job.py"},
 		plan:      "0s/1m11s/w1/lose-reply/3/0s/probe/1h2m0s", cause: causes.NeverRecovers,
@@ -120,7 +121,8 @@ var bugs = []bug{
 	{
 		name: "pgqueuer", software: "PgQueuer 0.26.0", report: github + "janbjorge/pgqueuer/issues/536",
 		what: "A scheduler picks a due task without renewing its heartbeat, so a rival takes the task for abandoned",
-		libraries: libraries{pip: "annotated-doc==0.0.7 annotated-types==0.8.0 anyio==4.16.0 async-timeout==5.0.1 asyncpg==0.32.0 " +
+		libraries: libraries{pip: "annotated-doc==0.0.7 annotated-types==0.8.0 anyio==4.16.0 " +
+			"async-timeout==5.0.1 asyncpg==0.32.0 " +
 			"croniter==8.0.1 idna==3.22 markdown-it-py==4.4.0 mdurl==0.1.2 pgqueuer==0.26.0 " +
 			"pydantic-core==2.50.5 pydantic-settings==2.16.4 pydantic==2.14.4 pygments==2.21.1 " +
 			"python-dateutil==4.0.0 python-dotenv==1.2.5 rich==15.0.0 shellingham==1.5.4 tabulate==0.10.0 " +
@@ -152,7 +154,8 @@ var bugs = []bug{
 		what: "Two clusters both fire one schedule",
 		libraries: libraries{pip: "django-q==1.0.2 Django==3.2.25 psycopg2-binary==2.9.10 django-picklefield==3.1 " +
 			"arrow==0.17.0 blessed==1.20.0 " +
-			"asgiref==3.14.0 python_dateutil==4.0.0 pytz==2026.6 six==1.17.0 sqlparse==0.6.1 tzdata==2026.6 wcwidth==0.9.6"},
+			"asgiref==3.14.0 python_dateutil==4.0.0 pytz==2026.6 six==1.17.0 sqlparse==0.6.1 " +
+			"tzdata==2026.6 wcwidth==0.9.6"},
 		args: []string{
 			"--migrate", "DJANGO_SETTINGS_MODULE=shop python3 migrate.py", "--once", "closed the books",
 			"--", "python3", "-m", "django", "qcluster", "--settings", "shop",

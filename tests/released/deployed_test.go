@@ -41,7 +41,8 @@ func TestProducts(t *testing.T) {
 			if p.cause != "" {
 				want = judge.ExitViolation
 			}
-			if cmd.ProcessState.ExitCode() != want || !strings.Contains(output.String(), text.CausePage(string(p.cause))) {
+			namesCause := strings.Contains(output.String(), text.CausePage(string(p.cause)))
+			if cmd.ProcessState.ExitCode() != want || !namesCause {
 				t.Errorf("got %v, want exit code %d and the cause %q", err, want, p.cause)
 			}
 		})

@@ -93,7 +93,7 @@ func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " 
 
 func productTables() string {
 	verdicts := row("Product", "Programs", "Invariant", "Verdict", "Why it is true") + "|---|---|---|---|---|\n"
-	costs := row("Product", "Attempts", "What was in the way", "Quick search", "Full search") + "|---|---|---|---|---|\n"
+	costs := row("Product", "Attempts", "What was in the way", "Quick: CPU minutes", "Full") + "|---|---|---|---|---|\n"
 	for _, p := range products {
 		verdict := "passed"
 		if p.cause != "" {
