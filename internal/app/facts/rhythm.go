@@ -111,10 +111,13 @@ func (f *Facts) LeasesApartFromWork(from, limit time.Duration) (patterns []strin
 	}
 	for _, h := range f.Holds {
 		pattern := h.Key.Pattern
+		if f.LockOf(h).TTL <= limit || slices.Contains(patterns, pattern) {
+			continue
+		}
 		overlapsWork := f.AnyHold(func(other *Hold) bool {
 			return other.Key.Pattern == pattern && other.To >= from && f.Events[other.Acquire].At <= end
 		})
-		if f.LockOf(h).TTL > limit && !overlapsWork && !slices.Contains(patterns, pattern) {
+		if !overlapsWork {
 			patterns = append(patterns, pattern)
 		}
 	}

@@ -116,10 +116,13 @@ func (c *calibration) excludeUncheckedLeases() (r result, err error) {
 	if e == nil || len(c.LockKeys) > 0 || c.profile.Commands > 1 {
 		return r, nil
 	}
-	for _, pattern := range c.examine(c.alone).LeasesApartFromWork(e.warmup(), slowestRhythm) {
+	patterns := c.examine(c.alone).LeasesApartFromWork(e.warmup(), slowestRhythm)
+	for _, pattern := range patterns {
 		lock := c.profile.Locks[pattern]
 		r.omit(UncheckedLease, lock.Example, format.Seconds(lock.TTL))
 		c.learner.Exclude(pattern)
+	}
+	if len(patterns) > 0 {
 		e.lease = c.examine(c.alone).UsersLease()
 	}
 	return r, nil
