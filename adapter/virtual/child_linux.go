@@ -119,6 +119,7 @@ func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
 	}
 	env, inherited := p.environment(files), inheritedFiles(far)
 	if p.Application != nil {
+		skipShortPIDs()
 		l, err := listen()
 		if err != nil {
 			return 0, err
