@@ -19,9 +19,12 @@ libraries() {
 	"$@" >&2 && cp "$list" "$into/.installed"
 }
 
+# A startup hook of the interpreter may change a new library once, as some do to certifi. A test would take that for a
+# write of the application, so the interpreter is started here.
 python_libraries() {
 	libraries requirements.txt lib env PIP_ROOT_USER_ACTION=ignore \
-		python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt
+		python3 -m pip install -q --disable-pip-version-check --target lib -r requirements.txt &&
+		PYTHONPATH=lib python3 -c ''
 }
 
 node_libraries() { libraries package.json node_modules npm install --silent --no-audit --no-fund --no-package-lock; }

@@ -80,12 +80,8 @@ var printsOwnPath = map[string][]string{
 }
 
 // withoutShim returns a command that starts its runtime directly. The shim of a version manager would add hand-overs.
-// The runtime gets the program's libraries, so that its startup hooks make their one-time changes to newly installed
-// files now. In the search, such a write would cost two more runs.
-func withoutShim(t *testing.T, command, env []string) []string {
-	cmd := exec.Command(command[0], printsOwnPath[command[0]]...)
-	cmd.Env = slices.Concat(cmd.Environ(), incidents.ImportPaths(root), env)
-	path, err := cmd.Output()
+func withoutShim(t *testing.T, command []string) []string {
+	path, err := exec.Command(command[0], printsOwnPath[command[0]]...).Output()
 	if err != nil {
 		t.Fatalf("%s: %v", command[0], err)
 	}
@@ -93,7 +89,7 @@ func withoutShim(t *testing.T, command, env []string) []string {
 }
 
 func (c countedPass) measure(t *testing.T) (got counts) {
-	s := newSearch(t, c.pair, withoutShim(t, c.pair.Fixed, c.env), "")
+	s := newSearch(t, c.pair, withoutShim(t, c.pair.Fixed), "")
 	s.Quick = c.isQuick
 	if c.shards > 0 {
 		s.Shard, s.Shards, s.Workers, s.Orders = 1, c.shards, 2, options.NoOrders
