@@ -32,7 +32,7 @@ type driver struct {
 	disconnected bool
 	// hasLostShortcut is true if [ErrRestart] has ended the search.
 	hasLostShortcut bool
-	// extraRuns do not count for the limit of a quick search: saved plans, and the runs before it has begun again.
+	// extraRuns do not count for the limit of a quick search; they include the runs before it has begun again.
 	extraRuns int
 }
 
@@ -72,7 +72,7 @@ func (d *driver) run(table []row) error {
 		d.found.isEarly = r.isEarly
 		before := d.budget.runs
 		err := d.runPhase(r)
-		if r.isWhole {
+		if r.quota == uncounted {
 			d.extraRuns += d.budget.runs - before
 		}
 		if r.isOptional || d.mayStop() {
@@ -96,9 +96,9 @@ func (d *driver) runPhase(p row) error {
 			err = d.consider(r.suspect)
 		}
 		if err == nil {
-			err = d.runPlans(r.plans)
+			err = d.runPlans(r.plans, p.quota)
 		}
-		if err != nil || !r.hasMore || (d.runsLeft() <= 0 && !p.isWhole) {
+		if err != nil || !r.hasMore || d.runsLeft(p.quota) <= 0 {
 			return err
 		}
 	}
@@ -181,10 +181,10 @@ func (d *driver) mayStop() bool {
 // isDone reports whether a quick search has its verdict, and no budget to spend on further plans.
 func (d *driver) isDone() bool { return d.mayStop() && d.budget.deadline.IsZero() }
 
-// runsLeft returns how many runs remain until each further phase of a quick search gets only a sample. The limits of
-// the phases do not suffice, because a design limit costs an experiment in each run that shows it.
-func (d *driver) runsLeft() int {
-	if !d.program.Quick || d.isPastQuick {
+// runsLeft returns how many runs remain until a phase of a quick search gets only a sample. The limits of the phases
+// do not suffice, because a design limit costs an experiment in each run that shows it.
+func (d *driver) runsLeft(q quota) int {
+	if !d.program.Quick || d.isPastQuick || q != sampled {
 		return math.MaxInt
 	}
 	return maxUnsampledRuns - (d.budget.runs - d.extraRuns)
@@ -194,15 +194,15 @@ func (d *driver) runsLeft() int {
 // depend on which process finishes first. The first batches are small, so that a finding comes early.
 const firstBatchSize, maxBatchSize = 4, 12
 
-func (d *driver) runPlans(plans []plan.Plan) error {
+func (d *driver) runPlans(plans []plan.Plan, q quota) error {
 	for size := firstBatchSize; ; size = min(size+2, maxBatchSize) {
 		plans = filter(plans, d.isWorthRunning)
-		hasHadSample := size > firstBatchSize && d.runsLeft() <= 0
+		hasHadSample := size > firstBatchSize && d.runsLeft(q) <= 0
 		if len(plans) == 0 || d.isDone() || hasHadSample {
 			return nil
 		}
 		d.budget.announce(len(plans))
-		batch := plans[:min(len(plans), size, max(d.runsLeft(), quickSampleSize))]
+		batch := plans[:min(len(plans), size, max(d.runsLeft(q), quickSampleSize))]
 		// Some old clients spin on a closed connection, which takes long to detect. So end the batch after
 		// the first plan that breaks a connection, to pay that cost only once.
 		if i := slices.IndexFunc(batch, plan.Plan.Disconnects); i >= 0 && !d.disconnected {

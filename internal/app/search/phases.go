@@ -70,8 +70,8 @@ type row struct {
 	isEarly bool
 	// isOptional is true if a pass does not need the phase to end.
 	isOptional bool
-	// isWhole is true if the limit of a quick search neither counts the phase nor shortens it.
-	isWhole bool
+	// quota is how the limit of a quick search applies to the phase.
+	quota quota
 }
 
 // phases returns what follows the calibration.
@@ -120,15 +120,15 @@ func (t tables) opening(listed []plan.Plan, probes phase) []row {
 	return []row{
 		// A baseline lists a bug under the fault with which the search first finds it, and a saved plan could expose
 		// the same bug under another fault. So with a baseline the saved plans come last.
-		{phase: t.saved, skip: p.Accepted != nil, isWhole: true},
+		{phase: t.saved, skip: p.Accepted != nil, quota: uncounted},
 		{phase: phaseFunc(func() (result, error) { return t.list(listed), nil })},
-		{phase: result{plans: single.quick(single.likely)}, isEarly: true},
+		{phase: result{plans: single.quick(single.likely)}, isEarly: true, quota: unshortened},
 		{phase: t.sweeps},
 		// Costly probes wait for the takeovers, which may show the recovery without a further run. A flag in a row
 		// stays after any crash, which must not hide a broken invariant from a search that ends at its first finding.
 		{phase: probes, isEarly: true, skip: p.planner.workload().hasCostlyProbes || p.learner.HasClaims()},
-		{phase: result{plans: single.quick(single.delays)}},
-		{phase: result{plans: single.quick(single.others)}, isEarly: true},
+		{phase: result{plans: single.quick(single.delays)}, quota: unshortened},
+		{phase: result{plans: single.quick(single.others)}, isEarly: true, quota: unshortened},
 		{phase: phaseFunc(p.outlastDatabaseWaiters)},
 	}
 }
@@ -147,7 +147,7 @@ func (t tables) quickEnding(probes phase) []row {
 		{phase: probes, isEarly: true},
 		{phase: calmOrders{orders}},
 		{phase: startup{program: p, lab: d, found: d.found, isCalm: true}},
-		{phase: t.saved, skip: p.Accepted == nil, isWhole: true},
+		{phase: t.saved, skip: p.Accepted == nil, quota: uncounted},
 		{phase: phaseFunc(func() (result, error) { return d.endQuickSearch(t.single.quick(t.single.near)) })},
 	}
 }

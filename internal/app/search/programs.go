@@ -300,11 +300,10 @@ func (d *driver) forPrograms(table []row) []row {
 		}
 		return false
 	})
-	// These runs must not use up the limit of a quick search, whose last plans crash a worker right after its work.
 	first := []row{
 		{phase: leftLocks{p, d.evidence}},
-		{phase: phaseFunc(p.pausesAcrossSweep), skip: len(p.Kinds) > 0, isWhole: true},
-		{phase: sweepDuringHold{p, d}, skip: len(p.Kinds) > 0, isWhole: true},
+		{phase: phaseFunc(p.pausesAcrossSweep), skip: len(p.Kinds) > 0, quota: uncounted},
+		{phase: sweepDuringHold{p, d}, skip: len(p.Kinds) > 0, quota: uncounted},
 	}
 	return slices.Concat(first, table)
 }

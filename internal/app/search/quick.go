@@ -19,6 +19,17 @@ const (
 	quickSampleSize  = 2
 )
 
+// quota is how [maxUnsampledRuns] applies to a phase.
+type quota int
+
+const (
+	sampled quota = iota
+	// unshortened phases have the plans with one fault. Each kind may be the only one to show a bug, so none is dropped.
+	unshortened
+	// uncounted phases are neither shortened nor counted.
+	uncounted
+)
+
 // quickRound is a round at the points where it is likeliest to show a bug.
 type quickRound struct {
 	round

@@ -26,11 +26,11 @@ func TestAQuickSearchSamplesItsLastPhases(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		isQuick bool
-		// want are the runs of a phase that is whole, of two lists of plans, and of a phase with steps.
-		want [4]int
+		// want are the runs of the rows of the table below.
+		want [5]int
 	}{
-		{"full", false, [4]int{each, each, each, each}},
-		{"quick", true, [4]int{each, maxUnsampledRuns, quickSampleSize, 1}},
+		{"full", false, [5]int{each, each, each, each, each}},
+		{"quick", true, [5]int{each, maxUnsampledRuns, quickSampleSize, 1, each}},
 	} {
 		d := newDriver(t.Context(), Search{Options: options.Options{Quick: c.isQuick, Workers: 1}}, silentRunner{})
 		steps := func() phaseFunc {
@@ -48,8 +48,11 @@ func TestAQuickSearchSamplesItsLastPhases(t *testing.T) {
 			}
 			return r
 		}
-		table := []row{{phase: steps(), isWhole: true}, {phase: plans(1)}, {phase: plans(2)}, {phase: steps()}}
-		var got [4]int
+		table := []row{
+			{phase: steps(), quota: uncounted}, {phase: plans(1)}, {phase: plans(2)}, {phase: steps()},
+			{phase: plans(3), quota: unshortened},
+		}
+		var got [5]int
 		for i := range table {
 			before := d.budget.runs
 			if err := d.run(table[i : i+1]); err != nil {

@@ -62,7 +62,7 @@ func (d *driver) suspicionPhases() []row {
 		return []row{{phase: replay{p, d, d.confirmer, d.evidence}}}
 	}
 	isSuspected := slices.ContainsFunc(d.found.list, (*finding.Finding).IsBug)
-	return []row{{phase: &secondPass{d.program.log.plainJobs(), d}, skip: isSuspected, isWhole: true}}
+	return []row{{phase: &secondPass{d.program.log.plainJobs(), d}, skip: isSuspected, quota: uncounted}}
 }
 
 // secondPass is the phase that judges the runs of the first search again.
