@@ -300,12 +300,18 @@ func (d *driver) forPrograms(table []row) []row {
 		}
 		return false
 	})
-	first := []row{
-		{phase: leftLocks{p, d.evidence}},
-		{phase: phaseFunc(p.pausesAcrossSweep), skip: len(p.Kinds) > 0, quota: uncounted},
-		{phase: sweepDuringHold{p, d}, skip: len(p.Kinds) > 0, quota: uncounted},
+	table = slices.Insert(table, 0, row{phase: leftLocks{p, d.evidence}})
+	later := slices.IndexFunc(table, func(r row) bool {
+		_, followsLikelyFaults := r.phase.(*timeoutPauses)
+		return followsLikelyFaults
+	})
+	if later < 0 { // the user has chosen the kinds of faults
+		return table
 	}
-	return slices.Concat(first, table)
+	across := &rhythmPauses{program: p, phase: phaseFunc(p.pausesAcrossSweep)}
+	during := &rhythmPauses{program: p, phase: sweepDuringHold{p, d}}
+	table = slices.Insert(table, later, row{phase: phaseFunc(across.rest)}, row{phase: phaseFunc(during.rest)})
+	return slices.Insert(table, 1, row{phase: across, quota: uncounted}, row{phase: during, quota: uncounted})
 }
 
 // leftLocks is the phase that watches for a lock which a fault leaves without a TTL. A probe that gets no work never

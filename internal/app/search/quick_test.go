@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"reflect"
 	"testing"
 	"time"
 
@@ -63,5 +64,18 @@ func TestAQuickSearchSamplesItsLastPhases(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: got %v runs, want %v", c.name, got, c.want)
 		}
+	}
+}
+
+func TestOnlyTheFirstRhythmPausesComeBeforeTheLikelyFaults(t *testing.T) {
+	var all result
+	for i := range 3 * maxQuickRhythmPauses {
+		all.plans = append(all.plans, plan.Plan{Starts: startTogether(1), Stop: time.Duration(i)})
+	}
+	pauses := &rhythmPauses{program: newProgram(Search{}), phase: all}
+	first, _ := pauses.next()
+	rest, _ := pauses.rest()
+	if len(first.plans) != maxQuickRhythmPauses || !reflect.DeepEqual(append(first.plans, rest.plans...), all.plans) {
+		t.Errorf("the first plans are %v, and the rest %v", first.plans, rest.plans)
 	}
 }

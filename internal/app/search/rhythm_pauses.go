@@ -7,16 +7,25 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
-// maxQuickRhythmPauses bounds each of these phases in a quick search.
+// maxQuickRhythmPauses bounds the plans of each of these phases with which a search begins.
 const maxQuickRhythmPauses = 5
 
-// limit returns the plans of one of these phases that this search runs.
-func (g *program) limit(plans []plan.Plan) result {
-	if g.Quick {
-		plans = plans[:min(len(plans), maxQuickRhythmPauses)]
-	}
-	return result{plans: g.shard(plans)}
+// rhythmPauses divides the plans of a phase. A large program has hundreds, which must not delay the likelier faults.
+type rhythmPauses struct {
+	*program
+	phase phase
+	later []plan.Plan
 }
+
+// next returns the first plans, which a quick search runs too.
+func (p *rhythmPauses) next() (result, error) {
+	r, err := p.phase.next()
+	n := min(len(r.plans), maxQuickRhythmPauses)
+	r.plans, p.later = p.shard(r.plans[:n]), p.shard(r.plans[n:])
+	return r, err
+}
+
+func (p *rhythmPauses) rest() (result, error) { return result{plans: p.later}, nil }
 
 // pauseAt returns the plan of a point's run with a pause after its request.
 func (n *planner) pauseAt(p point, length time.Duration) plan.Plan {
@@ -49,7 +58,7 @@ func (g *program) pausesAcrossSweep() (result, error) {
 			plans = append(plans, n.pauseAt(p, min(e.takeoverTime(), e.longest/2)))
 		}
 	}
-	return g.limit(plans), nil
+	return result{plans: plans}, nil
 }
 
 // beforeWork returns the last requests without a lock that a program makes before it first works, the latest first.
@@ -92,5 +101,5 @@ func (s sweepDuringHold) next() (result, error) {
 			plans = append(plans, n.pauseAt(p, length))
 		}
 	}
-	return s.limit(plans), nil
+	return result{plans: plans}, nil
 }
