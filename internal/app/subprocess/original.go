@@ -27,8 +27,9 @@ type original struct {
 	*virtual.Original
 	obstacle string
 	origin   runner.Origin
-	took     time.Duration
-	effects  []effect
+	// took is the virtual time of its startup, and cost the real time.
+	took, cost time.Duration
+	effects    []effect
 	// files is the content of its temporary directory.
 	files any
 	// passedLog is true if the program has gone on after a use of a log. requests counts how often it has opened one.
@@ -95,13 +96,22 @@ func (o *original) isSpent() bool { return o.Original != nil && o.Spent() }
 // newOriginal starts an original, which goes on after the uses of logs if passesLogs is true. It drops any error,
 // because a run that starts the program anew reports that.
 func (p *Program) newOriginal(worker int, origin runner.Origin, s *runner.Setting, passesLogs bool) *original {
-	o := &original{origin: origin}
+	o, began := &original{origin: origin}, time.Now()
 	err := p.startOriginal(o, worker, s, cmp.Or(origin.Point, virtual.FirstSharing), passesLogs)
 	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
 		o = &original{origin: origin}
 		_ = p.startOriginal(o, worker, s, late.Point, passesLogs)
 	}
+	o.cost = time.Since(began)
 	return o
+}
+
+// isWorthCopying reports whether a copy saves time. Runs in which the check has an outdated clock are repeated, and a
+// run of several programs costs more than the start of a small check, such as psql.
+func (o *original) isWorthCopying(c *runner.Client) bool {
+	const cheapStart = time.Second / 2
+	isStaleCheck := c.Worker == 0 && !o.origin.IsSetup && o.ReadClock
+	return !isStaleCheck || !c.Workload.IsMixed() || o.cost > cheapStart
 }
 
 // originalFor returns the original of an actor that starts at begin, or nil.
@@ -120,7 +130,7 @@ func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	if o.obstacle != "" && c.Worker > 0 {
 		c.Slow("each run repeats the program's startup, because " + o.obstacle)
 	}
-	if o.Original == nil || o.Obstacle != "" {
+	if o.Original == nil || o.Obstacle != "" || !o.isWorthCopying(c) {
 		return nil
 	}
 	return o
