@@ -19,12 +19,13 @@ import (
 var fullSearches = flag.Bool("full", false, "give each product a full search, which may take hours")
 
 // TestProducts searches each product up to its first bug, or to a pass, and logs the report and its cost.
+// With -artifacts, the pages of its findings are kept.
 func TestProducts(t *testing.T) {
 	needs.Programs(t, "curl", "psql")
 	program := build(t)
 	for _, p := range products {
 		t.Run(p.name, func(t *testing.T) {
-			driver, dir := filepath.Join(root, p.driver()), t.TempDir()
+			driver, dir := filepath.Join(root, p.driver()), t.ArtifactDir()
 			if err := os.CopyFS(dir, os.DirFS(driver)); err != nil {
 				t.Fatal(err)
 			}
