@@ -17,29 +17,39 @@ import (
 )
 
 // TestReleasedBugs shows each bug with the holdfast command, and logs the command with its report.
-// A bug that counts as found must also show in its search, and one without an upstream report in real time.
+// A bug that counts as found must also show in its searches, and one without an upstream report in real time.
 func TestReleasedBugs(t *testing.T) {
 	program := build(t)
 	for _, b := range bugs {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
-			example := b
-			if b.plan+b.scenario == "" && b.isFound() {
-				example = b.searched()
-			} else {
+			if b.plan+b.scenario != "" || !b.isFound() {
 				b.verify(t, program)
 			}
 			if b.onRealServer {
-				example.verify(t, program, "--server", "redis-server")
+				b.verify(t, program, "--server", "redis-server")
 			}
 			if b.report == "" {
 				b.verify(t, program, "--on", "process")
 			}
 			if b.isFound() {
-				b.searched().verify(t, program)
+				b.verifySearches(t, program)
 			}
 		})
 	}
+}
+
+// verifySearches verifies that a full search finds the bug, and that a quick one does what the track record says.
+func (b bug) verifySearches(t *testing.T, program string) {
+	b.plan, b.scenario = "", ""
+	b.verify(t, program)
+	if b.lock != "" {
+		return
+	}
+	if b.needsFullSearch {
+		b.missed = "it needs a full search"
+	}
+	b.verify(t, program, "--quick")
 }
 
 func build(t *testing.T) (program string) {
@@ -47,18 +57,6 @@ func build(t *testing.T) (program string) {
 	program = filepath.Join(t.TempDir(), "holdfast")
 	mustRun(t, root, nil, "go", "build", "-tags", "small", "-o", program, "./cmd/holdfast")
 	return program
-}
-
-// searched returns the bug without its plan or scenario, so that only the cheapest search that finds it can show it.
-func (b bug) searched() bug {
-	b.plan, b.scenario = "", ""
-	if b.lock == "" {
-		b.args = append([]string{"--first"}, b.args...)
-	}
-	if b.isFoundQuickly() {
-		b.args = append([]string{"--quick"}, b.args...)
-	}
-	return b
 }
 
 func (b bug) verify(t *testing.T, program string, flags ...string) {
@@ -95,6 +93,8 @@ func (b bug) command(t *testing.T, program string, flags []string) (cmd *exec.Cm
 	}
 	if b.plan != "" {
 		flags = append(flags, "--plan", b.plan)
+	} else {
+		flags = append(flags, "--first")
 	}
 	cmd = exec.CommandContext(t.Context(), program, slices.Concat([]string{"test"}, flags, b.args)...)
 	cmd.Dir = filepath.Join("testdata", b.name)
