@@ -59,6 +59,9 @@ type Checkpoints struct {
 	Run any
 	// Disturbed reports whether the run has left the course that other runs share, as after a fault.
 	Disturbed func() bool
+	// DelaysRequests is true if the run delays the program's requests. It then uses only the checkpoints that are
+	// reached without a reply, and adds none.
+	DelaysRequests bool
 	// Save returns the state of the program's own files, and Restore puts it back. Restore gets nil for a new start.
 	Save    func() (any, error)
 	Restore func(saved any) error

@@ -75,11 +75,19 @@ func (c *checkpoint) remove(next *checkpoint) {
 func (c *checkpoint) choose(input digest, o *Checkpoints) *checkpoint {
 	for _, next := range c.next {
 		wasMissed := o.Run != nil && next.missedBy == o.Run
-		if next.steps[0].input == input && !wasMissed && next.skipped.fit(o.SkipsFile) {
+		wouldMiss := o.DelaysRequests && next.needsReply()
+		if next.steps[0].input == input && !wasMissed && !wouldMiss && next.skipped.fit(o.SkipsFile) {
 			return next
 		}
 	}
 	return nil
+}
+
+// needsReply reports whether the way to the checkpoint may depend on a reply. The requests of its last step are
+// answered after it.
+func (c *checkpoint) needsReply() bool {
+	mayRequest := func(s step) bool { return len(s.conns)+len(s.files) > 0 }
+	return slices.ContainsFunc(c.steps[:len(c.steps)-1], mayRequest)
 }
 
 // reach notes that a run has replayed all steps to the next checkpoint.

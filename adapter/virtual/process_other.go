@@ -48,6 +48,7 @@ type Original struct {
 	Obstacle  string
 	Point     int
 	ReadClock bool
+	CPU       time.Duration
 }
 
 // Unstarted returns an original that no run can use.

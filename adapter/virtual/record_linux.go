@@ -74,7 +74,7 @@ func (p *Process) record(change func(*recording)) {
 
 // beginRecording is called when a run has got its processes from a checkpoint.
 func (p *Process) beginRecording(base *checkpoint) {
-	if p.Application.Checkpoints == nil || base.isReady {
+	if p.Application.Checkpoints == nil || p.options.DelaysRequests || base.isReady {
 		return
 	}
 	if p.isCalled() {

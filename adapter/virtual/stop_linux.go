@@ -50,7 +50,7 @@ func (p *Process) Original() (*Original, error) {
 	if !p.kept {
 		return nil, cmp.Or(p.failure, errGone)
 	}
-	o := &Original{child: p.child, Point: p.touches, ReadClock: p.readClock}
+	o := &Original{child: p.child, Point: p.touches, ReadClock: p.readClock, CPU: p.cpuTime()}
 	o.start = step{ids: p.ProcessIDs(), caught: caughtSignals(p.pid)}
 	var err error
 	if o.Obstacle, err = p.obstacle(); o.Obstacle == "" && err == nil {

@@ -15,6 +15,11 @@ func (c *Client) RunID() any {
 // IsOrdered reports whether the run holds up the workers' requests to put them into an order.
 func (c *Client) IsOrdered() bool { return c.isWorker() && c.run.plan.Ordered }
 
+// IsRestart reports whether the actor has joined a run of several programs, as a replica does that starts again.
+func (c *Client) IsRestart() bool {
+	return c.run.plan.Programs != nil && c.Worker > len(c.run.plan.Starts)
+}
+
 // Disturbed reports whether a fault has struck, so that few other runs share the course of this one.
 func (c *Client) Disturbed() bool {
 	c.run.mu.Lock()

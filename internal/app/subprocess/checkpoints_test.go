@@ -108,6 +108,18 @@ call('GET', 'more')
 	}
 }
 
+// The worker loads code before its first request, and again after it. An order delays that request.
+func TestAnOrderUsesTheCheckpointsBeforeTheFirstReply(t *testing.T) {
+	loads := newCounter(t)
+	source := "import mmap\nshared = mmap.mmap(-1, 8)\n" + loads.python() + loadsCode +
+		"call('GET', 'settings')\ncall('GET', 'more')\nwhile time.process_time() < 0.3: pass\n" + sendsOnce
+	a := build(t, Options{Command: script(source)})
+	const calm, ordered = "0s,0s/1m", "0s,0s/1m/order/2.1.2"
+	if n := wantSameAsFresh(t, a, loads, calm, ordered, ordered, calm); n != 1 {
+		t.Errorf("%d loads", n)
+	}
+}
+
 // With a replica, Redis answers INFO differently.
 func TestAFailoverKeepsTheCheckpointsOfAService(t *testing.T) {
 	starts := newCounter(t)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
@@ -13,13 +14,21 @@ import (
 )
 
 // slot is the place of an original. A worker has two, which bounds the memory: one for the usual
-// origin, and one for the latest other.
+// origin, and one for the latest other. A restart may have up to [maxLaterRestarts] more.
 type slot struct {
 	worker int
 	usual  bool
+	// delay is that of a later restart's origin, or else 0.
+	delay time.Duration
 }
 
-func slotOf(worker int, origin runner.Origin) slot { return slot{worker, origin.IsUsual()} }
+func slotOf(worker int, origin runner.Origin) slot {
+	return slot{worker: worker, usual: origin.IsUsual()}
+}
+
+// maxLaterRestarts bounds the originals for a replica's restarts after the earliest. A plan does not show when its
+// replica will exit, so such an original is started once a run has lacked it.
+const maxLaterRestarts = 2
 
 // original is a program that is suspended, with what it has done so far.
 type original struct {
@@ -27,9 +36,8 @@ type original struct {
 	*virtual.Original
 	obstacle string
 	origin   runner.Origin
-	// took is the virtual time of its startup, and cost the real time.
-	took, cost time.Duration
-	effects    []effect
+	took     time.Duration
+	effects  []effect
 	// files is the content of its temporary directory.
 	files any
 	// passedLog is true if the program has gone on after a use of a log. requests counts how often it has opened one.
@@ -75,7 +83,18 @@ func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 	if worker == 0 && !p.hooks.logs.areLogs(s.Files) {
 		return
 	}
-	if o := p.originals[slotOf(worker, origin)]; o != nil {
+	p.fill(slotOf(worker, origin), origin, s)
+	for _, later := range p.laterRestarts {
+		if later.worker == worker {
+			p.fill(later, runner.Origin{Delay: later.delay}, s)
+		}
+	}
+}
+
+// fill starts an original for a slot, unless that has a usable one.
+func (p *Program) fill(place slot, origin runner.Origin, s *runner.Setting) {
+	worker := place.worker
+	if o := p.originals[place]; o != nil {
 		if o.origin == origin && !o.isSpent() {
 			if o.needsBeforeLog && (o.beforeLog == nil || o.beforeLog.isSpent()) {
 				o.beforeLog = p.newOriginal(worker, origin, s, false)
@@ -88,7 +107,7 @@ func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
 	if o.passedLog && o.Original == nil { // it has ended, or has met an obstacle after the log
 		o = p.newOriginal(worker, origin, s, false)
 	}
-	p.originals[slotOf(worker, origin)] = o
+	p.originals[place] = o
 }
 
 func (o *original) isSpent() bool { return o.Original != nil && o.Spent() }
@@ -96,28 +115,30 @@ func (o *original) isSpent() bool { return o.Original != nil && o.Spent() }
 // newOriginal starts an original, which goes on after the uses of logs if passesLogs is true. It drops any error,
 // because a run that starts the program anew reports that.
 func (p *Program) newOriginal(worker int, origin runner.Origin, s *runner.Setting, passesLogs bool) *original {
-	o, began := &original{origin: origin}, time.Now()
+	o := &original{origin: origin}
 	err := p.startOriginal(o, worker, s, cmp.Or(origin.Point, virtual.FirstSharing), passesLogs)
 	if late, ok := errors.AsType[*virtual.TooLateError](err); ok && late.Point > 0 {
 		o = &original{origin: origin}
 		_ = p.startOriginal(o, worker, s, late.Point, passesLogs)
 	}
-	o.cost = time.Since(began)
 	return o
 }
 
 // isWorthCopying reports whether a copy saves time. Runs in which the check has an outdated clock are repeated, and a
 // run of several programs costs more than the start of a small check, such as psql.
 func (o *original) isWorthCopying(c *runner.Client) bool {
-	const cheapStart = time.Second / 2
+	const cheapStart = time.Second / 4
 	isStaleCheck := c.Worker == 0 && !o.origin.IsSetup && o.ReadClock
-	return !isStaleCheck || !c.Workload.IsMixed() || o.cost > cheapStart
+	return !isStaleCheck || !c.Workload.IsMixed() || o.CPU > cheapStart
 }
 
 // originalFor returns the original of an actor that starts at begin, or nil.
 func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	origin, ok := c.Origin(begin.Add(c.ClockOffset()))
 	o := p.originals[slotOf(c.Worker, origin)]
+	if ok && c.IsRestart() && o != nil && o.origin != origin {
+		o = p.laterRestart(slot{worker: c.Worker, delay: origin.Delay})
+	}
 	if !ok || o == nil || o.origin != origin || p.conditions.revision != p.hooks.logs.currentRevision() {
 		return nil
 	}
@@ -134,6 +155,14 @@ func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 		return nil
 	}
 	return o
+}
+
+// laterRestart returns the original in a slot for a later restart. If that is nil, the next runs may get one.
+func (p *Program) laterRestart(place slot) *original {
+	if len(p.laterRestarts) < maxLaterRestarts && !slices.Contains(p.laterRestarts, place) {
+		p.laterRestarts = append(p.laterRestarts, place)
+	}
+	return p.originals[place]
 }
 
 // startupLimit is the virtual time in which a program must reach the point of its copy.

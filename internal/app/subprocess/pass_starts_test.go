@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
@@ -43,4 +44,28 @@ func TestReplicasOfSeveralProgramsStartThreeTimes(t *testing.T) {
 	programs := named("web", count+shopServer, "worker", count+checksLate, "clock", count+sweeper)
 	o := options.Options{Programs: programs, Requests: []string{post}, Once: `did job \d+`, Quick: true}
 	wantPassWithFewStarts(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, loads, 3)
+}
+
+func TestALaterRestartGetsAnOriginal(t *testing.T) {
+	starts := newCounter(t)
+	worker := "if time.time() % 3600 > 19:\n " + starts.python() + "while True:\n call('INCR', 'n')\n time.sleep(6)"
+	a := build(t, NewOptions(options.Options{Programs: named("worker", worker, "clock", sweeper)}))
+	const early, late = "0s/1m/worker=1,clock=1/worker.1/crash/1/0s", "0s/1m/worker=1,clock=1/worker.1/crash/3/0s"
+	setting := runner.Setting{Seed: 1, Uncopied: runner.Uncopied{LateWorkers: true}}
+	setting.Workload = trace.Mixed
+	if n := wantSameAsFreshIn(t, setting, a, starts, late, early, late, early, late, late); n != 2 {
+		t.Errorf("%d starts, want one in the first run, and one of the original", n)
+	}
+}
+
+func TestASmallCheckOfSeveralProgramsHasTheRightTime(t *testing.T) {
+	check := `now=$(date) && cat "$HOLDFAST_DIR/output"`
+	a := build(t, NewOptions(options.Options{Programs: named("worker", checksLate, "clock", sweeper), Check: check}))
+	setting := runner.Setting{Seed: 1}
+	setting.Workload = trace.Mixed
+	for range 2 {
+		if recorded := run(t, a, "0s/1m/worker=1,clock=1", setting); recorded.StaleCheck || !recorded.Copied {
+			t.Errorf("stale is %v, and copied is %v", recorded.StaleCheck, recorded.Copied)
+		}
+	}
 }

@@ -33,6 +33,8 @@ type Program struct {
 	// isAmongSeveral is true for a replica of one of several programs.
 	isAmongSeveral bool
 	originals      map[slot]*original
+	// laterRestarts are the further slots that runs have asked for.
+	laterRestarts []slot
 	// The originals were started in these conditions, and for this time.
 	conditions conditions
 	began      time.Time
@@ -223,9 +225,9 @@ func (p *Program) start(c *runner.Client, ended func(error)) *instance {
 		if isLate && o.ReadClock {
 			c.Stale()
 		}
-		if !isLate && !c.IsOrdered() { // the steps to a later checkpoint must happen at their recorded times
+		if !isLate { // the steps to a later checkpoint must happen at their recorded times
 			v.Application.Checkpoints = &virtual.Checkpoints{
-				Run: c.RunID(), Disturbed: c.Disturbed, Save: temp.save,
+				Run: c.RunID(), Disturbed: c.Disturbed, DelaysRequests: c.IsOrdered(), Save: temp.save,
 				Restore: func(saved any) error {
 					if saved == nil { // the directory is still that of the original
 						return nil
