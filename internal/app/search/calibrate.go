@@ -260,14 +260,21 @@ func (c *calibration) meetAtClaims() (result, error) {
 	return result{}, nil
 }
 
-// requireReset ends the search if only its first run has found work to do, as when a real server remembers that run.
+// requireReset rules out a pass if only the first run has found work to do, as when a real server or a file remembers
+// that run. The search goes on if the workers still take a lock, which they may misuse.
 func (c *calibration) requireReset() (result, error) {
-	works := func(o *outcome) bool { return len(o.Matches) > 0 || c.examine(o).TakesLock() }
-	hadMoreTime := c.first.Stop > c.alone.Stop
-	if hadMoreTime || !works(c.first) || slices.ContainsFunc(c.together, works) {
-		return result{}, nil
+	isUsedUp := func(works func(*outcome) bool) bool {
+		hadMoreTime := c.first.Stop > c.alone.Stop
+		return !hadMoreTime && works(c.first) && !slices.ContainsFunc(c.together, works)
 	}
-	return result{unproven: because(WorkUsedUp)}, errStop
+	matches := func(o *outcome) bool { return len(o.Matches) > 0 }
+	switch {
+	case isUsedUp(func(o *outcome) bool { return matches(o) || c.examine(o).TakesLock() }):
+		return result{unproven: because(WorkUsedUp)}, errStop
+	case isUsedUp(func(o *outcome) bool { return matches(o) || c.examine(o).ChangesChecked() }):
+		return result{doubt: because(WorkUsedUp)}, nil
+	}
+	return result{}, nil
 }
 
 // measureDemands finds out how many workers must do their work for the invariant to hold.

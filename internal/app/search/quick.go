@@ -24,7 +24,7 @@ type quota int
 
 const (
 	sampled quota = iota
-	// unshortened phases have the plans with one fault. Each kind may be the only one to show a bug, so none is dropped.
+	// unshortened phases have the plans with one fault, each of which may be the only one to show a bug.
 	unshortened
 	// uncounted phases are neither shortened nor counted.
 	uncounted

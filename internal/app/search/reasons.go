@@ -122,7 +122,7 @@ var wording = map[judge.Reason]string{
 		"so it cannot tell right from wrong. Let it read the data that the lock protects",
 	FlakyCheck:   unrepeatable + "the check both failed and passed in %s",
 	LeftoverData: unrepeatable + "the check has passed without a fault, and now fails in the same run: %s",
-	WorkUsedUp: unrepeatable + "only the first run took a lock or printed what --once looks for. " +
+	WorkUsedUp: unrepeatable + "only the first run took a lock, or did work that the invariant sees. " +
 		"Let --setup reset the servers of --real, and the files outside $HOLDFAST_DIR",
 	FlakyFailure: unrepeatable + "a failure did not occur again in %s",
 	DataUnchanged: "no worker ever changed what the check reads, so the check had nothing to judge. " +
