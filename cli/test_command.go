@@ -22,6 +22,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -144,9 +145,9 @@ func runTest(ctx context.Context, io streams, f *testFlags) (err error) {
 func searchApplication(ctx context.Context, io streams, f *testFlags, s search.Search) (_ *reports.Gate, err error) {
 	scratch, err := child.TempDir(os.TempDir())
 	if err != nil {
-		return nil, fmt.Errorf("create a scratch directory: %w", err)
+		return nil, fmt.Errorf("create a scratch directory: %w. Set TMPDIR to a directory that you can write to", err)
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	defer func() { err = errors.Join(err, outfile.RemoveAll(scratch)) }()
 	program := subprocess.NewOptions(f.Options)
 	program.Scratch = scratch
 	execution := app.Execution{

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/internal/system/globalrand"
 )
@@ -236,7 +238,7 @@ func (r *run) findServer() string {
 // execute empties the run's directory, and simulates the run in virtual time.
 func (r *run) execute() error {
 	if dir := r.app.Dir; dir != "" {
-		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
+		if err := errors.Join(outfile.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
 			return err
 		}
 	}
@@ -355,6 +357,7 @@ func (r *run) runSetup() error {
 		return nil
 	}
 	message := r.setting.WithDirections(format.OneLine(format.Excerpt(result.output)))
+	message = cmp.Or(message, "it printed nothing")
 	name := "the setup"
 	if r.setting.migrates {
 		name = r.setting.CommandName()

@@ -30,9 +30,9 @@ type Program struct {
 	dir           string
 	env           []string
 	keepsBeatFile bool
-	// isAmongSeveral is true for a replica of one of several programs.
-	isAmongSeveral bool
-	originals      map[slot]*original
+	// isNamed is false for a single command, whose workers share the machine's temporary directory.
+	isNamed   bool
+	originals map[slot]*original
 	// laterRestarts are the further slots that runs have asked for.
 	laterRestarts []slot
 	// The originals were started in these conditions, and for this time.
@@ -147,9 +147,9 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	}
 }
 
-// tempDir returns the temporary directory of a replica among several programs. A [Service] manages its own.
+// tempDir returns the temporary directory of a named program's replica. A [Service] gives one to any replica.
 func (p *Program) tempDir(worker int) tempDir {
-	if !p.isAmongSeveral {
+	if !p.isNamed {
 		return ""
 	}
 	return p.hooks.tempDir(worker)

@@ -119,3 +119,15 @@ func TestViewsThatMakeARequestAreImportedAsWithoutHoldfast(t *testing.T) {
 		t.Errorf("%d imports in %d runs", n, runs)
 	}
 }
+
+func TestTheOnlyNamedProgramHasItsOwnTemporaryDirectory(t *testing.T) {
+	const source = "for _ in range(3): call('GET', 'a')\nopen(os.environ['TMPDIR'] + '/marker', 'x').close()"
+	t.Setenv("TMPDIR", t.TempDir())
+	a := build(t, Options{Programs: named("job", source)})
+	for range 2 {
+		recorded := run(t, a, "0s,1s/1m", runner.Setting{})
+		if recorded.Exit(1).Status != 0 || recorded.Exit(2).Status != 0 {
+			t.Errorf("a worker has found the marker: %v", stepsOf(recorded))
+		}
+	}
+}

@@ -6,7 +6,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
 )
 
 // tempDir is the temporary directory of a replica. It is the replica's own, as in a container, because files that
@@ -85,17 +88,22 @@ func takeSnapshot(dir string) (s snapshot, err error) {
 
 // restore replaces the directory of the snapshot. Without one, it leaves an empty directory.
 func (s snapshot) restore(dir string) error {
-	err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700))
+	err := errors.Join(outfile.RemoveAll(dir), os.Mkdir(dir, 0o700))
 	for _, e := range s {
 		switch {
 		case err != nil:
 			return err
 		case e.mode.IsDir():
-			err = os.Mkdir(e.path, e.mode.Perm())
+			err = os.Mkdir(e.path, 0o700)
 		case e.mode.IsRegular():
 			err = os.WriteFile(e.path, e.content, e.mode.Perm())
 		default:
 			err = os.Symlink(string(e.content), e.path)
+		}
+	}
+	for _, e := range slices.Backward(s) { // a directory may be read-only once it has its files
+		if err == nil && e.mode.IsDir() {
+			err = os.Chmod(e.path, e.mode.Perm())
 		}
 	}
 	return err

@@ -46,7 +46,8 @@ func startCleaner(prefix string) *os.File {
 	}
 	defer r.Close()
 	// The second attempt comes after the servers have died, which may still write during the first.
-	cmd := exec.Command("/bin/sh", "-c", `read -r _; rm -rf -- "$0"* || { sleep 1; rm -rf -- "$0"*; }`, prefix)
+	const script = `read -r _; rm -rf -- "$0"* || { sleep 1; chmod -R u+rwX -- "$0"*; rm -rf -- "$0"*; }`
+	cmd := exec.Command("/bin/sh", "-c", script, prefix)
 	cmd.Stdin, cmd.Dir, cmd.Env = r, "/", []string{"PATH=/usr/bin:/bin:" + os.Getenv("PATH")}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // out of reach of Ctrl-C
 	if cmd.Start() != nil {
