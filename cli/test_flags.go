@@ -41,11 +41,13 @@ type testFlags struct {
 	// redisAddresses are the addresses in Redis, without passwords.
 	redisAddresses []string
 	config, out    string
-	programs       string // the value of programsFlag
-	plan, shard    string
-	update, quiet  bool
-	outputs        gateOutputs
-	runner         runnerFlags
+	// isGiven reports whether the command line has a flag. It is nil if no file has been read.
+	isGiven       func(flag string) bool
+	programs      string // the value of programsFlag
+	plan, shard   string
+	update, quiet bool
+	outputs       gateOutputs
+	runner        runnerFlags
 }
 
 func (f *testFlags) add(cmd *cobra.Command) {
@@ -116,6 +118,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 	path := cmp.Or(f.config, gate.FileName)
 	f.config = path
 	given, namesPrograms := cmd.Flags().Changed, f.namesPrograms()
+	f.isGiven = given
 	found, err := gate.ReadOptions(path, &f.Options, func(option string) bool {
 		switch option {
 		case "command", "programs", "procfile":
@@ -133,8 +136,9 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 	}
 	// Exporting the variables also applies them to what holdfast reads itself: PORT, PATH and the secrets.
 	for _, name := range slices.Sorted(maps.Keys(f.Environment)) {
-		if err := os.Setenv(name, f.Environment[name]); err != nil {
-			return usage(tryTest, "%s: the environment variable %q cannot be set: %v", path, name, err)
+		if err := os.Setenv(name, options.ExtendVariable(name, f.Environment[name])); err != nil {
+			shown, _, _ := strings.Cut(name, "=") // the rest may be a secret
+			return usage(tryTest, "%s: the environment variable %q cannot be set: write NAME: VALUE", path, shown)
 		}
 	}
 	return nil

@@ -160,7 +160,36 @@ func TestTheFileExportsItsEnvironment(t *testing.T) {
 	if text := f.secrets().Redact("s3cr3t-of-the-shop"); strings.Contains(text, "s3cr3t") {
 		t.Errorf("the password is not hidden: %s", text)
 	}
-	if _, err := parseTestFlags(t, "environment: {A=B: x}"); err == nil || !strings.Contains(err.Error(), `"A=B"`) {
+	if _, err := parseTestFlags(t, "environment: {A=B: x}"); err == nil || !strings.Contains(err.Error(), `"A"`) {
 		t.Errorf("got %v for an invalid name", err)
+	}
+}
+
+func TestAVariableMayExtendItself(t *testing.T) {
+	t.Setenv("SHOP_PATH", "old")
+	_, err := parseTestFlags(t, `environment: {SHOP_PATH: "$SHOP_PATH:${SHOP_PATH}:$SHOP_PATHS:$HOME"}`)
+	if got := os.Getenv("SHOP_PATH"); err != nil || got != "old:old:$SHOP_PATHS:$HOME" {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
+
+func TestAMalformedEnvironmentShowsNoValue(t *testing.T) {
+	for _, environment := range []string{"KEY=s3cr3t", "[KEY=s3cr3t]", "{KEY=s3cr3t: x}"} {
+		_, err := parseTestFlags(t, "environment: "+environment)
+		if err == nil || strings.Contains(err.Error(), "s3cr3t") {
+			t.Errorf("%s: got %v", environment, err)
+		}
+	}
+}
+
+func TestAReplayLeavesASecretOfTheFileThere(t *testing.T) {
+	t.Setenv("SHOP_TOKEN", "")
+	const section = "environment: {SHOP_TOKEN: s3cr3t-of-the-shop}\n  request: buy s3cr3t-of-the-shop"
+	f, err := parseTestFlags(t, section, "--check", "count s3cr3t-of-the-shop")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if replay := f.replay(nil); strings.Contains(replay, "--request") || !strings.Contains(replay, `"$SHOP_TOKEN"`) {
+		t.Errorf("got %s, want only the flag's secret as a variable", replay)
 	}
 }

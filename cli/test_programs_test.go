@@ -29,6 +29,7 @@ var programFiles = map[string]string{
 	"holdfast.yaml": "test:\n  programs:\n    api: {command: serve --fast, environment: {DEBUG: 1, NAME: a}}\n" +
 		"    mail: {command: [send, all], replicas: 3, directory: .}\n",
 	"elsewhere.yaml": "test:\n  programs:\n    api: {command: serve, directory: missing}\n",
+	"assigns.yaml":   "test:\n  programs:\n    api: {command: serve, environment: {KEY=s3cr3t: x}}\n",
 	"typo.yaml":      "test:\n  programs:\n    api: {command: serve, replica: 2}\n",
 }
 
@@ -60,6 +61,7 @@ func TestProgramsThatAreRefused(t *testing.T) {
 		"--scale web=2 -- sh":             "--scale needs named programs",
 		"--config elsewhere.yaml":         "missing of the program api does not exist",
 		"--config typo.yaml":              `there is no key "replica"`,
+		"--config assigns.yaml":           `cannot have the environment variable "KEY":`,
 	} {
 		if _, err := parsePrograms(t, programFiles, args); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", args, err, want)

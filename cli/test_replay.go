@@ -28,25 +28,29 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	hide := func(word string) string { return quoteWithout(word, secrets.Find(word), secrets) }
 	namesFile := len(f.Programs) > 0 && f.Procfile+f.programs == ""
 	add("config", runs.Quote(f.config), len(f.Environment) > 0 && !namesFile)
+	// A value with a secret is left to the file that the command names, because the user's shell may lack the secret.
+	addHidden := func(flag string, values ...string) {
+		hasSecret := func(value string) bool { return hide(value) != quoteLine(value) }
+		isInFile := (namesFile || len(f.Environment) > 0) && f.isGiven != nil && !f.isGiven(flag)
+		for _, value := range values {
+			add(flag, hide(value), value != "" && !(isInFile && slices.ContainsFunc(values, hasSecret)))
+		}
+	}
 	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers && len(f.Programs) == 0)
 	enable("postgres", f.Postgres && f.Migrate == "")
 	enable("outbound", f.Outbound && f.Stubs == "")
 	add("stubs", runs.Quote(f.Stubs), f.Stubs != "")
-	add("migrate", hide(f.Migrate), f.Migrate != "")
-	add("setup", hide(f.Setup), f.Setup != "")
-	for _, command := range f.Requests {
-		add("request", hide(command), true)
-	}
-	add("check", hide(f.Check), f.Check != "")
+	addHidden("migrate", f.Migrate)
+	addHidden("setup", f.Setup)
+	addHidden("request", f.Requests...)
+	addHidden("check", f.Check)
 	add("once", quoteWithout(f.Once, secrets.FindKnown(f.Once), secrets), f.Once != "") // "password: .*" has none
 	enable("serial", f.Serial)
 	for _, pattern := range f.SerialIgnore {
 		add("serial-ignore", quoteWithout(pattern, secrets.FindKnown(pattern), secrets), true)
 	}
 	add("for", runs.Quote(f.For.String()), f.For != 0)
-	for _, url := range f.Real {
-		add("real", hide(url), true)
-	}
+	addHidden("real", f.Real...)
 	for _, address := range f.redisAddresses {
 		add("redis", runs.Quote(address), true)
 	}

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
@@ -72,7 +73,11 @@ type pair struct {
 func (d *decoder) pairs(path string, n ast.Node) ([]pair, bool) {
 	m, ok := n.(ast.MapNode)
 	if !ok {
-		d.fail(path, "expected a map, got %s", describe(n))
+		got := describe(n)
+		if strings.Contains(got, "=") { // it may be a variable with a secret
+			got = "NAME=VALUE; write NAME: VALUE"
+		}
+		d.fail(path, "expected a map, got %s", got)
 		return nil, false
 	}
 	var out []pair

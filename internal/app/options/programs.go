@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -40,9 +41,17 @@ func (p Program) IsScheduler(name string) bool {
 // Variables returns the program's own environment variables as NAME=VALUE, sorted by name.
 func (p Program) Variables() (env []string) {
 	for _, name := range slices.Sorted(maps.Keys(p.Environment)) {
-		env = append(env, name+"="+p.Environment[name])
+		env = append(env, name+"="+ExtendVariable(name, p.Environment[name]))
 	}
 	return env
+}
+
+// ExtendVariable returns the new value of an environment variable, in which $NAME stands for its present value, as
+// in "bin:$PATH". Nothing else is expanded, because a password may contain a dollar sign.
+func ExtendVariable(name, value string) string {
+	quoted := regexp.QuoteMeta(name)
+	reference := regexp.MustCompile(`\$(` + quoted + `\b|\{` + quoted + `\})`)
+	return reference.ReplaceAllLiteralString(value, os.Getenv(name))
 }
 
 func (p Program) replicas(name string) int {
@@ -123,6 +132,13 @@ func (p Program) check(name string) error {
 		return fmt.Errorf("the program %s has no command", name)
 	case p.replicas(name) < 0:
 		return fmt.Errorf("the program %s has a negative number of replicas", name)
+	}
+	for _, variable := range slices.Sorted(maps.Keys(p.Environment)) {
+		hasValidName := variable != "" && !strings.ContainsAny(variable, "=\x00")
+		if !hasValidName || strings.Contains(p.Environment[variable], "\x00") {
+			shown, _, _ := strings.Cut(variable, "=") // the rest may be a secret
+			return fmt.Errorf("the program %s cannot have the environment variable %q: write NAME: VALUE", name, shown)
+		}
 	}
 	return nil
 }
