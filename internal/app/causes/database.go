@@ -65,7 +65,7 @@ func databaseTimePasses(delay trace.Effect) matcher {
 	return func(f *facts.Facts) *Evidence {
 		fault := f.LastFault()
 		isLong := fault.Is(delay) && fault.For > trace.BriefPause
-		hasKnownLease := len(f.HoldsIn(facts.LeaseRow)) > 0
+		hasKnownLease := slices.ContainsFunc(f.HoldsIn(facts.LeaseRow), func(h *facts.Hold) bool { return h.TTL > 0 })
 		if !isLong || !f.VirtualDatabaseClock || f.Experiment.StopsDatabaseClock || hasKnownLease {
 			return nil
 		}

@@ -158,8 +158,8 @@ func workInterrupted(f *facts.Facts) *Evidence {
 	return nil
 }
 
-// repeatsAfterCrash reports whether a worker has crashed right after some work, and another has then acquired a lock
-// and repeated that work. Nothing could record that the work was done, so no use of locks explains the repetition.
+// repeatsAfterCrash reports whether a worker has crashed before it could record its work, and another has repeated that
+// work without ignoring the first worker's lock. No use of locks explains such a repetition.
 //
 //	w1   acquire  work  crash
 //	w2                         acquire  work
@@ -169,13 +169,23 @@ func repeatsAfterCrash(f *facts.Facts) bool {
 	if first < 0 || crash == nil || crash.Worker != f.Events[first].Worker {
 		return false
 	}
-	goesOn := func(e trace.Event) bool { return e.Worker == crash.Worker && e.IsRequest() }
-	if slices.ContainsFunc(f.Events[first+1:], goesOn) {
+	records := func(e trace.Event) bool { return e.Worker == crash.Worker && e.Works() && !e.InTransaction }
+	if slices.ContainsFunc(f.Events[first+1:], records) {
 		return false
 	}
-	return f.Unfocused().AnyHold(func(h *facts.Hold) bool {
-		return h.Worker == f.Events[second].Worker && first < h.Acquire && h.Acquire < second
-	})
+	worker := f.Events[second].Worker
+	acquires := func(h *facts.Hold) bool { return h.Worker == worker && first < h.Acquire && h.Acquire < second }
+	return f.Unfocused().AnyHold(acquires) || wasRefusedOtherLock(f, second, f.HeldAt(first))
+}
+
+// wasRefusedOtherLock reports whether a worker's last refusal before an event is of none of some holds' locks.
+func wasRefusedOtherLock(f *facts.Facts, event int, holds []*facts.Hold) bool {
+	for _, i := range slices.Backward(f.Refused) {
+		if i < event && f.Events[i].Worker == f.Events[event].Worker {
+			return !slices.ContainsFunc(holds, func(h *facts.Hold) bool { return h.Key == f.LockAt(i) })
+		}
+	}
+	return false
 }
 
 // unlessRepeatedAfterCrash restricts a matcher that would find something in the many locks of a large program.
