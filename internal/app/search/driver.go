@@ -171,12 +171,11 @@ func (d *driver) endQuickSearch(plans []plan.Plan) (result, error) {
 }
 
 // mayStop reports whether a quick search has its verdict. It has not while a finding waits for later plans. The
-// search then goes on as the full search does, so that both give a bug the same entry in a baseline. A search that ends
-// at its first finding writes no baseline, so it waits only if it reads one.
-func (d *driver) mayStop() bool {
-	needsNoEntry := d.program.First && d.program.Accepted == nil
-	return d.isPastQuick && (needsNoEntry || !d.found.isWaiting())
-}
+// search then goes on as the full search does, so that both give a bug the same entry in a baseline.
+func (d *driver) mayStop() bool { return d.isPastQuick && (d.needsNoEntry() || !d.found.isWaiting()) }
+
+// needsNoEntry reports whether the search neither reads nor writes a baseline. With --first it writes none.
+func (d *driver) needsNoEntry() bool { return d.program.First && d.program.Accepted == nil }
 
 // isDone reports whether a quick search has its verdict, and no budget to spend on further plans.
 func (d *driver) isDone() bool { return d.mayStop() && d.budget.deadline.IsZero() }

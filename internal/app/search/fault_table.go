@@ -171,7 +171,7 @@ func lostReplyApplies(_ *planner, p point, l length) bool {
 
 func crashApplies(n *planner, p point, l length) bool {
 	waitersMustTakeOver := n.profile.Needed == 1 && p.isAlone()
-	return (p.request().Works() || p.IsLocked(p.event)) && (l == long || waitersMustTakeOver)
+	return (p.request().Works() || p.IsLocked(p.event) || p.endsWork) && (l == long || waitersMustTakeOver)
 }
 
 func terminationApplies(n *planner, p point, l length) bool {

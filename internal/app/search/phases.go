@@ -156,11 +156,15 @@ func (t tables) quickEnding(probes phase) []row {
 func (t tables) remainder() []row {
 	d, p, w, single := t.driver, t.program, t.program.planner.workload(), t.single
 	late, others := newLatePauses(p.planner, p.points, single.others)
+	resume := phaseFunc(func() (result, error) { return result{}, d.confirmer.resume() })
+	// A deployment may need hours for all its mild delays, which is too long to hold back the only finding.
+	reportsEarly := p.planner.programSet != nil && d.needsNoEntry()
 	return []row{
+		{phase: resume, skip: !reportsEarly},
 		{phase: &calmMeetings{p.otherMeetings, d}},
 		{phase: result{plans: single.likely}, isEarly: true},
 		{phase: newHiddenPauses(p, single.delays)},
-		{phase: phaseFunc(func() (result, error) { return result{}, d.confirmer.resume() })},
+		{phase: resume},
 		{phase: result{plans: others}},
 		{phase: late},
 		{phase: &timeoutPauses{p, d, timeouts{}}},

@@ -44,7 +44,9 @@ func (n *planner) singleFaults(points []point) (likely, rest []plan.Plan) {
 		return !isDuplicate
 	}
 	atLocks := slices.DeleteFunc(slices.Clone(points), func(p point) bool { return !p.mayTouchLock() })
-	likely = filter(slices.Concat(n.inRounds(lockRounds, atLocks), n.inRounds(holderRounds, points)), isNew)
+	endingWork := slices.DeleteFunc(slices.Clone(points), func(p point) bool { return !p.endsWork })
+	crashes := n.inRounds([]round{{plan.Crash, long}}, endingWork)
+	likely = filter(slices.Concat(n.inRounds(lockRounds, atLocks), crashes, n.inRounds(holderRounds, points)), isNew)
 	later := n.inRounds(slices.Concat(laterRounds, lastRounds()), points)
 	rest = slices.Concat(n.inRounds(delayRounds, points), n.sharedPlans(points), later)
 	return likely, filter(rest, isNew)

@@ -20,6 +20,8 @@ type point struct {
 	event int
 	// repeated is true if a point of the same class from another run already gets all faults.
 	repeated bool
+	// endsWork is true for the points of [point.endOfWork].
+	endsWork bool
 	redundancy
 }
 
@@ -121,6 +123,8 @@ const (
 
 func (p point) remoteness() remoteness {
 	switch {
+	case p.endsWork:
+		return aroundLock
 	case p.IsBrokersOwn(p.event):
 		return inBroker
 	case p.TouchesLock(p.event) || p.IsLocked(p.event):

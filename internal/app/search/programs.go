@@ -176,38 +176,6 @@ func (w mixed) calmPlans(alone *facts.Facts) []plan.Plan {
 	return plans
 }
 
-// faultPoints moves each point to the request that leads to work, because most polls find nothing.
-func (w mixed) faultPoints(c *calmRuns) (points []point) {
-	hasRivals := func(o *outcome) bool { return len(o.plan.Starts) > 1 }
-	runs := append(slices.DeleteFunc(slices.Clone(c.together), hasRivals), c.together[0])
-	for _, p := range w.pointsOf(runs...) {
-		p = p.towardsWork(w.programSet.warmup())
-		isKnown := slices.ContainsFunc(points, func(q point) bool { return q.Facts == p.Facts && q.event == p.event })
-		if !isKnown {
-			points = append(points, p)
-			w.programSet.noteTime(p)
-		}
-	}
-	return points
-}
-
-// towardsWork returns the last point of the same class before its program first does work. It returns p if there is
-// none, or if p is a part of that work.
-func (p point) towardsWork(from time.Duration) point {
-	work := p.FirstWorkOf(p.ProgramOf(p.request().Worker), from)
-	if end, _ := p.EndOfWork(); work < 0 || (p.event >= work && p.request().At <= end) {
-		return p
-	}
-	class := p.class()
-	for i := work; i >= 0; i-- {
-		e, q := &p.Events[i], p.at(i)
-		if e.Worker == p.Events[work].Worker && e.Site == class.site && q.isTarget() && q.class() == class {
-			return q
-		}
-	}
-	return p
-}
-
 // stopOf gives a run with faults the time for a takeover. With a check, all such runs have one length, for which
 // a run without faults vouches.
 func (w mixed) stopOf(p plan.Plan) time.Duration {

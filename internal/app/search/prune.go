@@ -40,6 +40,9 @@ func (p point) precedes(later point) bool {
 
 // isRedundant reports whether a round needs no run at the point.
 func (p point) isRedundant(r round) bool {
+	if p.endsWork && !r.kind.Delays() {
+		return false
+	}
 	if p.onlyServesBroker(r.length) {
 		// The user's code does not wait for a broker's heartbeats, so a delay or a signal there only interrupts the
 		// step that the user's previous request has begun, and that request gets the same fault. A fault that loses a

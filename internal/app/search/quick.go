@@ -42,6 +42,8 @@ var quickRounds = []quickRound{
 	{round{plan.LoseReply, short}, point.mayTouchLock},
 	{round{plan.LoseReply, short}, point.writesData},
 	{round{plan.Crash, long}, point.acquires},
+	{round{plan.Crash, long}, point.leavesWorkUnrecorded},
+	{round{plan.LoseRequest, short}, point.leavesWorkUnrecorded},
 	{round{plan.Crash, long}, point.writesData},
 	{round{plan.LoseRequest, long}, point.tendsLock},
 	{round{plan.LoseRequest, short}, point.writesData},
@@ -112,6 +114,8 @@ func (p point) writesData() bool { return p.request().Works() && !p.TouchesLock(
 
 // leavesWork reports whether a holder has yet to act on the request's reply.
 func (p point) leavesWork() bool { return !p.releases() && !p.writesData() }
+
+func (p point) leavesWorkUnrecorded() bool { return p.endsWork }
 
 func (p point) isUnlocked() bool { return p.hold() == nil }
 

@@ -58,7 +58,12 @@ func mentionDefaultAnswer(f *finding.Finding, o *outcome) {
 	if f == nil || !lacksGuard(o) {
 		return
 	}
-	if i := o.Find(func(e *trace.Event) bool { return e.DefaultAnswer }); i >= 0 {
+	// A call that the invariant sees is preferred, because the first of all is often telemetry.
+	i := o.Find(func(e *trace.Event) bool { return e.DefaultAnswer && e.Checked })
+	if i < 0 {
+		i = o.Find(func(e *trace.Event) bool { return e.DefaultAnswer })
+	}
+	if i >= 0 {
 		const note = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
 		f.Run.Checks[0].Violations[0].Summary += fmt.Sprintf(note, o.Events[i].Shown)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -110,6 +111,20 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 			c.verify(t, &report)
 		})
 	}
+}
+
+// The consumer ends its polls and its job with the same requests, so only their place tells them apart.
+func TestAWorkerCrashesBetweenItsWorkAndTheRecordOfIt(t *testing.T) {
+	consumer, _, _ := strings.Cut(redelivering(100), " if call(")
+	consumer += ` hasJob = call('EVAL', CLAIM, 2, 'jobs', 'hidden', int(time.time()) % 86400)
+ if hasJob: print('did job 7')
+ call('GET', 'settings')
+ call('LTRIM', 'jobs', int(bool(hasJob)), -1)`
+	programs := named("web", shopServer, "worker", consumer)
+	o := options.Options{Programs: programs, Requests: []string{post}, Once: `did job \d+`}
+	s := search.Search{Options: o, Commands: 1, Kinds: []plan.Kind{plan.Crash}}
+	report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
+	searchCase{code: judge.ExitViolation, cause: "work-interrupted"}.verify(t, &report)
 }
 
 func TestSeveralProgramsAreTheirOwnSpecification(t *testing.T) {
