@@ -100,7 +100,7 @@ func (f *testFlags) checkCommands() error {
 	for _, s := range f.Scales() {
 		dir := f.Programs[s.Program].Directory
 		if info, err := os.Stat(dir); dir != "" && (err != nil || !info.IsDir()) {
-			return usage(tryTest, "the directory %s of the program %s does not exist, or is no directory", dir, s.Program)
+			return usage(tryTest, "the directory %s of the program %s does not exist, or is a file", dir, s.Program)
 		}
 	}
 	return nil
