@@ -27,6 +27,8 @@ type watchdog struct {
 	rec      atomic.Pointer[history.Recorder]
 	progress atomic.Int64 // events and steps of the run
 	events   atomic.Int64 // events alone
+	// isInBubble is set while the run's bubble exists. At other times the newest bubble is an abandoned one.
+	isInBubble atomic.Bool
 	// crowded is set if callers may have waited for a pooled connection. See processPools.
 	crowded atomic.Bool
 	// computes is set if an external program has been busy since the last check.
@@ -37,8 +39,8 @@ type watchdog struct {
 	count        int
 }
 
-// stopped returns the result of a run that has stalled, or nil if it has not.
-func (v *watchdog) stopped() *play.Result {
+// stopped returns the result of a run that has stalled, or nil if it has not. stacks dumps all goroutines.
+func (v *watchdog) stopped(stacks func() string) *play.Result {
 	if now := v.progress.Load(); now != v.last {
 		v.last, v.count = now, 0
 		return nil
@@ -48,7 +50,11 @@ func (v *watchdog) stopped() *play.Result {
 	if long && v.count%10 != 0 || !long && !slices.Contains(earlyPolls, v.count) { // dumping all stacks stops the world
 		return nil
 	}
-	all := blame.Stacks()
+	wasInBubble := v.isInBubble.Load()
+	all := stacks()
+	if !wasInBubble || !v.isInBubble.Load() {
+		return nil
+	}
 	own := blame.OfLastRun(all)
 	var events []history.Event
 	if rec := v.rec.Load(); rec != nil {
