@@ -99,9 +99,6 @@ func productTables() string {
 		if p.cause != "" {
 			verdict = causeLink(p.cause)
 		}
-		if p.isUnfinished {
-			verdict = "none yet"
-		}
 		link := fmt.Sprintf("[%s](../../%s)", p.software, p.driver())
 		verdicts += row(link, p.programs, p.invariant, verdict, p.judgment)
 		costs += row(p.software, p.attempts, p.obstacles, p.quick, p.full)

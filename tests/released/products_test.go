@@ -12,8 +12,6 @@ type product struct {
 	// cause is that of the finding, or "" for a pass. judgment is why that verdict is true, in Markdown.
 	cause    causes.ID
 	judgment string
-	// isUnfinished is true if no search has been seen to reach that verdict. judgment then describes how far one got.
-	isUnfinished bool
 	// attempts and obstacles describe the way to the first verdict.
 	attempts, obstacles string
 	// quick and full are what the searches cost, with the migration.
@@ -37,9 +35,9 @@ var products = []product{
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
 		programs: "gunicorn, RQ", invariant: "an address is allocated once, and its webhook is called once",
-		judgment: "The quick search was stopped after 60 runs without a finding", isUnfinished: true,
-		attempts: "4", obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup",
-		quick: "over 14, from a dump", full: notMeasured,
+		judgment: "An advisory lock covers the choice of the address and its insertion, and RQ repeats no job",
+		attempts: "5", obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup",
+		quick: "8.4, from a dump", full: notMeasured,
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
@@ -47,7 +45,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "By design, a scheduler runs the orphaned task of a crashed scheduler again",
 		attempts: "3", obstacles: "a Dag file from the future; polls every second; a wrong cause at first",
-		quick: "31", full: notMeasured,
+		quick: "31", full: "24",
 	},
 	{
 		name: "n8n", software: "n8n 1.123.81", conda: "nodejs=22",
@@ -55,7 +53,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
 		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
-		quick: "13", full: notMeasured,
+		quick: "7.8", full: "7.5",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
@@ -63,6 +61,6 @@ var products = []product{
 		judgment: "Nothing locks the stock between its check and the order, as " +
 			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
 		attempts: "3", obstacles: "errors in the test's settings and request; a message that was cut short",
-		quick: "1.1", full: notMeasured,
+		quick: "0.9", full: "1.0",
 	},
 }
