@@ -30,7 +30,8 @@ var products = []product{
 		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
-		quick: "18, from a dump", full: notMeasured,
+		quick: "8.4",
+		full:  "126; unknown, because a run with a restart of Redis exceeds 50,000 requests or lines",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
