@@ -13,7 +13,7 @@ func TestShortPIDsAreSkipped(t *testing.T) {
 		{"long IDs", usualLimit, 20000, 1, 20000, 0},
 		{"near the limit", usualLimit, usualLimit - 10, 1, minPID, 10 + minPID - firstAfterWrap},
 		{"a low limit", 4096, 7, 1, 7, 0},
-		{"a counter that stands still", usualLimit, 0, 0, 0, 1},
+		{"a constant counter", usualLimit, 0, 0, 0, 1},
 	} {
 		last, used := c.last, 0
 		skipPIDs(c.limit, func() int { return last }, func() {

@@ -178,7 +178,7 @@ func repeatsAfterCrash(f *facts.Facts) bool {
 	return f.Unfocused().AnyHold(acquires) || wasRefusedOtherLock(f, second, f.HeldAt(first))
 }
 
-// wasRefusedOtherLock reports whether a worker's last refusal before an event is of none of some holds' locks.
+// wasRefusedOtherLock reports whether the last lock that a worker was refused before an event is absent from holds.
 func wasRefusedOtherLock(f *facts.Facts, event int, holds []*facts.Hold) bool {
 	for _, i := range slices.Backward(f.Refused) {
 		if i < event && f.Events[i].Worker == f.Events[event].Worker {

@@ -61,7 +61,10 @@ func (p point) towardsWork(from time.Duration) point {
 // endOfWork returns the points at which a fault may leave some work done, but not recorded: the work itself or else the
 // request that follows it, and the next write. work is an event, or -1.
 func (p point) endOfWork(work int) (points []point) {
-	for i := work; work >= 0 && i < len(p.Events); i++ {
+	if work < 0 {
+		return nil
+	}
+	for i := work; i < len(p.Events); i++ {
 		e := &p.Events[i]
 		if e.Worker != p.Events[work].Worker || !isTurn(e) {
 			continue

@@ -113,7 +113,7 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 	}
 }
 
-// The consumer ends its polls and its job with the same requests, so only their place tells them apart.
+// The consumer ends its polls and its job with the same requests, so only their position distinguishes them.
 func TestAWorkerCrashesBetweenItsWorkAndTheRecordOfIt(t *testing.T) {
 	consumer, _, _ := strings.Cut(redelivering(100), " if call(")
 	consumer += ` hasJob = call('EVAL', CLAIM, 2, 'jobs', 'hidden', int(time.time()) % 86400)
