@@ -11,16 +11,22 @@ import (
 
 // ChangesChecked reports whether the workers have changed anything that the invariant reads.
 func (f *Facts) ChangesChecked() bool {
+	isEffect := func(e *trace.Event) bool { return (e.Kind == trace.Output || e.Kind.IsCall()) && f.isCheckedWork(e) }
+	return f.Any(isEffect) || f.ChangesCheckedData() || f.Visible
+}
+
+// ChangesCheckedData is like [Facts.ChangesChecked], but ignores output and calls.
+func (f *Facts) ChangesCheckedData() bool {
 	for i := range f.Events {
-		e := &f.Events[i]
-		if !e.Checked || e.IsStartup() || e.Worker > f.Workers {
-			continue
-		}
-		if e.Kind == trace.Output || e.Kind.IsCall() || f.mayLeaveChange(i) {
+		if e := &f.Events[i]; f.isCheckedWork(e) && !e.Kind.IsCall() && f.mayLeaveChange(i) {
 			return true
 		}
 	}
-	return f.Visible
+	return false
+}
+
+func (f *Facts) isCheckedWork(e *trace.Event) bool {
+	return e.Checked && !e.IsStartup() && e.Worker <= f.Workers
 }
 
 // TakesLock reports whether any worker has taken a lock, or has asked a database for one.

@@ -261,17 +261,20 @@ func (c *calibration) meetAtClaims() (result, error) {
 }
 
 // requireReset rules out a pass if only the first run has found work to do, as when a real server or a file remembers
-// that run. The search goes on if the workers still take a lock, which they may misuse.
+// that run. Each invariant needs its own work. The search goes on if the workers still take a lock, which they may
+// misuse.
 func (c *calibration) requireReset() (result, error) {
 	isUsedUp := func(works func(*outcome) bool) bool {
 		hadMoreTime := c.first.Stop > c.alone.Stop
 		return !hadMoreTime && works(c.first) && !slices.ContainsFunc(c.together, works)
 	}
 	matches := func(o *outcome) bool { return len(o.Matches) > 0 }
+	changesChecked := func(o *outcome) bool { return c.examine(o).ChangesChecked() }
+	changesData := func(o *outcome) bool { return c.examine(o).ChangesCheckedData() }
 	switch {
 	case isUsedUp(func(o *outcome) bool { return matches(o) || c.examine(o).TakesLock() }):
 		return result{unproven: because(WorkUsedUp)}, errStop
-	case isUsedUp(func(o *outcome) bool { return matches(o) || c.examine(o).ChangesChecked() }):
+	case isUsedUp(matches), isUsedUp(changesData), isUsedUp(changesChecked):
 		return result{doubt: because(WorkUsedUp)}, nil
 	}
 	return result{}, nil
