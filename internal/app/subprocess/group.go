@@ -56,7 +56,7 @@ func (g *group) newActor(name string, s *runner.Setting) program {
 		described = g.programs[""]
 	}
 	p := New(described.Command, g.hooks)
-	p.dir, p.isNamed = described.Directory, name != ""
+	p.dir, p.hasTempDir = described.Directory, name != ""
 	if name != "" && userPort() == 0 && !s.Workload.Serves() {
 		p.env = append(p.env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
 	}

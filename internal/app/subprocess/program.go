@@ -30,9 +30,9 @@ type Program struct {
 	dir           string
 	env           []string
 	keepsBeatFile bool
-	// isNamed is false for a single command, whose workers share the machine's temporary directory.
-	isNamed   bool
-	originals map[slot]*original
+	// hasTempDir is false for a single command that gets no requests: its workers share the machine's directory.
+	hasTempDir bool
+	originals  map[slot]*original
 	// laterRestarts are the further slots that runs have asked for.
 	laterRestarts []slot
 	// The originals were started in these conditions, and for this time.
@@ -147,12 +147,12 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	}
 }
 
-// tempDir returns the temporary directory of a named program's replica. A [Service] gives one to any replica.
+// tempDir returns the temporary directory of a replica.
 func (p *Program) tempDir(worker int) tempDir {
-	if !p.isNamed {
+	if !p.hasTempDir {
 		return ""
 	}
-	return p.hooks.tempDir(worker)
+	return tempDir(filepath.Join(p.hooks.dir, fmt.Sprintf("tmp%02d", worker)))
 }
 
 // Start implements [runner.Actor].

@@ -24,6 +24,7 @@ type Service struct {
 
 // newService returns the actor of a server's program. It must be closed.
 func newService(p *Program) *Service {
+	p.hasTempDir = true
 	return &Service{program: p, replicas: map[int]*virtual.Original{}}
 }
 
@@ -54,9 +55,9 @@ func (s *Service) originalFor(c *runner.Client) *virtual.Original {
 
 // Start implements [runner.Actor].
 func (s *Service) Start(c *runner.Client) runner.Instance {
-	temp := s.program.hooks.tempDir(c.Worker)
+	temp := s.program.tempDir(c.Worker)
 	v, i := s.program.attach(c, func(err error) { reportEnd(c, err) })
-	v.Env = append(temp.addTo(v.Env), fmt.Sprint(portVariable, "=", c.Port()))
+	v.Env = append(v.Env, fmt.Sprint(portVariable, "=", c.Port()))
 	v.Application.Service = true
 	setClocks(&v, time.Now().Truncate(time.Microsecond), c.ClockOffset)
 	if !c.MayCopy(c.Worker) {

@@ -131,3 +131,14 @@ func TestTheOnlyNamedProgramHasItsOwnTemporaryDirectory(t *testing.T) {
 		}
 	}
 }
+
+func TestANamedServiceKeepsItsOwnTemporaryDirectory(t *testing.T) {
+	programs := named("web", handler(take+draw+give+"respond(os.environ['TMPDIR'])"))
+	web, dir := programs["web"], t.TempDir()
+	web.Environment = map[string]string{"TMPDIR": dir}
+	programs["web"] = web
+	a := build(t, Options{Programs: programs, Requests: []string{post}})
+	if recorded := run(t, a, "0s/1m", runner.Setting{}); !hasOutput(recorded, dir) {
+		t.Errorf("want the response %s: %v", dir, stepsOf(recorded))
+	}
+}

@@ -16,10 +16,6 @@ import (
 // were left there would change the next run. The empty value stands for a worker without one.
 type tempDir string
 
-func (h *Hooks) tempDir(worker int) tempDir {
-	return tempDir(filepath.Join(h.dir, fmt.Sprintf("tmp%02d", worker)))
-}
-
 // addTo returns an environment that leads to the directory.
 func (d tempDir) addTo(env []string) []string {
 	if d == "" {
