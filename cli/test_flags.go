@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -134,11 +135,13 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 	if !found {
 		return usage(tryTest, "%s has no section \"test\", and no command is given after --", path)
 	}
+	if err := options.CheckEnvironment(f.Environment); err != nil {
+		return usage(tryTest, "%s: %v", path, err)
+	}
 	// Exporting the variables also applies them to what holdfast reads itself: PORT, PATH and the secrets.
 	for _, name := range slices.Sorted(maps.Keys(f.Environment)) {
 		if err := os.Setenv(name, options.ExtendVariable(name, f.Environment[name])); err != nil {
-			shown, _, _ := strings.Cut(name, "=") // the rest may be a secret
-			return usage(tryTest, "%s: the environment variable %q cannot be set: write NAME: VALUE", path, shown)
+			return fmt.Errorf("set %s: %w", name, err)
 		}
 	}
 	return nil

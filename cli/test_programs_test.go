@@ -61,7 +61,7 @@ func TestProgramsThatAreRefused(t *testing.T) {
 		"--scale web=2 -- sh":             "--scale needs named programs",
 		"--config elsewhere.yaml":         "missing of the program api does not exist",
 		"--config typo.yaml":              `there is no key "replica"`,
-		"--config assigns.yaml":           `cannot have the environment variable "KEY":`,
+		"--config assigns.yaml":           `the environment variable "KEY" cannot be set`,
 	} {
 		if _, err := parsePrograms(t, programFiles, args); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", args, err, want)

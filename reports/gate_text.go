@@ -53,7 +53,7 @@ func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 	if g.report().OnApplication() && !opt.AllInFull && slices.ContainsFunc(defects, isToleratedLimit) {
 		p.labeled("", "", showLimits)
 	}
-	if !short && (len(g.gaps())+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.coverage() != "") {
+	if !short && (len(g.gaps())+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.briefCoverage() != "") {
 		p.add("")
 	}
 	p.gateFooter(g)

@@ -133,11 +133,19 @@ func (p Program) check(name string) error {
 	case p.replicas(name) < 0:
 		return fmt.Errorf("the program %s has a negative number of replicas", name)
 	}
-	for _, variable := range slices.Sorted(maps.Keys(p.Environment)) {
-		hasValidName := variable != "" && !strings.ContainsAny(variable, "=\x00")
-		if !hasValidName || strings.Contains(p.Environment[variable], "\x00") {
-			shown, _, _ := strings.Cut(variable, "=") // the rest may be a secret
-			return fmt.Errorf("the program %s cannot have the environment variable %q: write NAME: VALUE", name, shown)
+	if err := CheckEnvironment(p.Environment); err != nil {
+		return fmt.Errorf("the program %s: %w", name, err)
+	}
+	return nil
+}
+
+// CheckEnvironment returns an error if no process can have one of the variables.
+func CheckEnvironment(variables map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		hasValidName := name != "" && !strings.ContainsAny(name, "=\x00")
+		if !hasValidName || strings.Contains(variables[name], "\x00") {
+			shown, _, _ := strings.Cut(name, "=") // the rest may be a secret
+			return fmt.Errorf("the environment variable %q cannot be set: write NAME: VALUE", shown)
 		}
 	}
 	return nil
