@@ -67,8 +67,9 @@ func (n *node) each(f func()) {
 // runMiniredis runs a command in miniredis, in the selected database.
 func (n *node) runMiniredis(peer *replyWriter, args []string) {
 	if n.db.context == nil && n.db.number != 0 {
+		n.discardWriter.Ctx = nil // otherwise SELECT would change the context of the database that used it last
 		n.commands().Dispatch(n.discardWriter.Peer, []string{"SELECT", fmt.Sprint(n.db.number)})
-		n.db.context, n.discardWriter.Ctx = n.discardWriter.Ctx, nil
+		n.db.context = n.discardWriter.Ctx
 	}
 	peer.Ctx = n.db.context
 	n.commands().Dispatch(peer.Peer, args)

@@ -87,3 +87,19 @@ func TestDatabasesSurvive(t *testing.T) {
 		}
 	})
 }
+
+// A blocking pop and the first use of a database share a writer, which must not carry one database to the other.
+func TestABlockingPopLeavesItsDatabaseSelected(t *testing.T) {
+	inTracedWorld(t, single(1), func(s testWorld) {
+		broker, results := s.inDatabase(1), s.inDatabase(2)
+		defer broker.Close()
+		defer results.Close()
+		s.ok("RPUSH", broker.RPush(s.ctx, "queue", "a", "b").Err())
+		s.ok("BRPOP", broker.BRPop(s.ctx, time.Second, "queue").Err())
+		s.ok("HSET", results.HSet(s.ctx, "result", "b", "done").Err())
+		s.ok("BRPOP", broker.BRPop(s.ctx, time.Second, "queue").Err())
+		if left, err := broker.BRPop(s.ctx, time.Second, "queue").Result(); err != redis.Nil {
+			t.Errorf("the third pop of two elements returned %q, %v", left, err)
+		}
+	})
+}
