@@ -216,6 +216,15 @@ func TestManagedServer(t *testing.T) {
 		}
 		wantResults(t, sessions, runManaged(t, n, anyLogin, sessions))
 	})
+	t.Run("a slow checkpointer takes no virtual time", func(t *testing.T) {
+		const fillsItsQueue = `DO $$ BEGIN
+			EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM ''kill -STOP %s; (sleep 3; kill -CONT %1$s) &''',
+				(SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'));
+			FOR i IN 1..600 LOOP TRUNCATE seats; COMMIT; END LOOP;
+		END $$`
+		sessions := [][]step{{{0, "CHECKPOINT", "0s"}, {0, fillsItsQueue, "0s"}}}
+		wantResults(t, sessions, runManaged(t, n, anyLogin, sessions))
+	})
 	t.Run("a role keeps its privileges", func(t *testing.T) {
 		sessions := [][]step{{{0, "SELECT current_user", "0s reader"}, {0, "DELETE FROM seats", "0s 42501"}}}
 		wantResults(t, sessions, runManaged(t, n, "postgres://reader@localhost/x", sessions))

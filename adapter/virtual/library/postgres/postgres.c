@@ -12,6 +12,7 @@
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/shm.h>
@@ -53,6 +54,7 @@ static int has_accepted;
 
 // PostgreSQL reports here what a process waits for. The first byte is the class, as in utils/wait_event.h.
 extern uint32_t *my_wait_event_info __attribute__((weak));
+extern const char *pgstat_get_wait_event(uint32_t info) __attribute__((weak));
 enum { CLASS_LOCK = 3, CLASS_CLIENT = 6, CLASS_TIMEOUT = 9 };
 
 __attribute__((constructor)) static void attach(void) {
@@ -99,11 +101,17 @@ static void publish(struct session *s, enum state state) {
 	syscall(SYS_futex, &s->state, FUTEX_WAKE, INT_MAX);
 }
 
+// awaits_checkpointer reports whether the session naps until the checkpointer, which runs in real time, has started or
+// has room in its queue. The number of that wait event differs between releases.
+static int awaits_checkpointer(void) {
+	return pgstat_get_wait_event && strcmp(pgstat_get_wait_event(*my_wait_event_info), "RegisterSyncRequest") == 0;
+}
+
 static enum state waiting_state(void) {
 	switch (self ? *my_wait_event_info >> 24 : 0) {
 	case CLASS_LOCK: return LOCKED;
 	case CLASS_CLIENT: return READING;
-	case CLASS_TIMEOUT: return SLEEPING;
+	case CLASS_TIMEOUT: return awaits_checkpointer() ? RUNNING : SLEEPING;
 	}
 	return RUNNING;
 }
