@@ -44,7 +44,7 @@ func (p point) isAlone() bool { return p.Workers == 1 || p.isOnlyArrival() }
 func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 	seen := map[class]bool{}
 	for _, o := range runs {
-		run := point{Facts: facts.Examine(o.Trace, n.profile).Stored(), plan: o.plan}
+		run := n.firstPoint(o)
 		first, last, polls := map[class]int{}, map[class]int{}, run.Polls()
 		isEmptyPoll := func(i int) bool {
 			return n.profile.Workload.Loops() && run.Events[i].Write && !run.TouchesLock(i) && polls.ChangesNothing(i)
@@ -71,6 +71,11 @@ func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 		}
 	}
 	return kept
+}
+
+// firstPoint returns the point of a run's first event, from which [point.at] reaches the others.
+func (n *planner) firstPoint(o *outcome) point {
+	return point{Facts: facts.Examine(o.Trace, n.profile).Stored(), plan: o.plan}
 }
 
 // isTurn reports whether an event is a request that recurs reliably, so that a plan can refer to it.

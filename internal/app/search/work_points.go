@@ -28,6 +28,9 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 		add(p.towardsWork(w.programSet.warmup()))
 	}
 	ofEachRun := slices.CompactFunc(slices.Clone(points), func(a, b point) bool { return a.Facts == b.Facts })
+	if len(ofEachRun) == 0 { // the queue's library makes all requests, but a fault may still repeat the work
+		ofEachRun = append(ofEachRun, w.firstPoint(runs[0]))
+	}
 	for i, run := range ofEachRun {
 		if i > 0 && !run.isAlone() {
 			continue

@@ -29,7 +29,10 @@ const (
 	// checksEarly shows its bug only if it is paused until the next sweep.
 	checksEarly = takesJobs + " done = call('GET', 'done')\n if acquire():\n  if not done: " + doesJob
 	checksLate  = takesJobs + " if acquire():\n  if not call('GET', 'done'): " + doesJob
-	mailsLater  = "\n time.sleep(1)\n if call('SET', 'mail', WORKER, 'NX', 'EX', 36000):\n" +
+	// resumesJob repeats its unfinished job after a restart.
+	resumesJob = "own = os.environ['HOSTNAME']\nwhile True:\n time.sleep(10)\n" +
+		" if call('LINDEX', own, 0) or call('RPOPLPUSH', 'jobs', own): print('did job 7'); call('DEL', own)"
+	mailsLater = "\n time.sleep(1)\n if call('SET', 'mail', WORKER, 'NX', 'EX', 36000):\n" +
 		"  call('INCR', 'mails'); call('DEL', 'mail')"
 )
 
@@ -87,6 +90,10 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 			named("web", shopServer, "worker", redelivering(3600)),
 			searchCase{code: judge.ExitUnknown, has: []string{"replica of worker is taken up only"}},
 		},
+		"so many kinds of requests come from one line that all seem to be a library's": {
+			named("web", shopServer, "worker", resumesJob+"; call('INCR', 'finished')"),
+			searchCase{code: judge.ExitViolation, cause: "work-interrupted"},
+		},
 		"a lock without a TTL": {
 			named("web", shopServer, "worker", noTTL, "clock", sweeper),
 			searchCase{code: judge.ExitUnknown, has: []string{"can leave lock without a TTL"}},
@@ -125,6 +132,21 @@ func TestAWorkerCrashesBetweenItsWorkAndTheRecordOfIt(t *testing.T) {
 	s := search.Search{Options: o, Commands: 1, Kinds: []plan.Kind{plan.Crash}}
 	report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
 	searchCase{code: judge.ExitViolation, cause: "work-interrupted"}.verify(t, &report)
+}
+
+// The cause is vague, so its finding would otherwise wait for all mild delays.
+func TestAFullSearchReportsItsFirstFindingAsEarlyAsAQuickOne(t *testing.T) {
+	runs := map[bool]int{}
+	for _, isQuick := range []bool{true, false} {
+		programs := named("web", shopServer, "worker", resumesJob)
+		o := options.Options{Programs: programs, Requests: []string{post}, Once: `did job \d+`, Quick: isQuick}
+		report := searchWithTwoWorkers(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, copies.Config{})
+		searchCase{code: judge.ExitViolation}.verify(t, &report)
+		runs[isQuick] = report.Cases[0].Searched
+	}
+	if runs[false] > runs[true] {
+		t.Errorf("the full search takes %d runs, and the quick search %d", runs[false], runs[true])
+	}
 }
 
 func TestSeveralProgramsAreTheirOwnSpecification(t *testing.T) {
