@@ -58,13 +58,17 @@ func mentionDefaultAnswer(f *finding.Finding, o *outcome) {
 	if f == nil || !lacksGuard(o) {
 		return
 	}
-	// A call that the invariant sees is preferred, because the first of all is often telemetry.
-	i := o.Find(func(e *trace.Event) bool { return e.DefaultAnswer && e.Checked })
-	if i < 0 {
-		i = o.Find(func(e *trace.Event) bool { return e.DefaultAnswer })
-	}
-	if i >= 0 {
+	if i := findDefaultAnswer(o.Trace); i >= 0 {
 		const note = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
 		f.Run.Checks[0].Violations[0].Summary += fmt.Sprintf(note, o.Events[i].Shown)
 	}
+}
+
+// findDefaultAnswer returns a call with a default answer, or -1. It prefers a call that the invariant sees, because
+// the first of all is often telemetry.
+func findDefaultAnswer(t *trace.Trace) int {
+	if i := t.Find(func(e *trace.Event) bool { return e.DefaultAnswer && e.Checked }); i >= 0 {
+		return i
+	}
+	return t.Find(func(e *trace.Event) bool { return e.DefaultAnswer })
 }
