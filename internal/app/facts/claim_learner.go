@@ -184,7 +184,9 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 // it. A worker may claim a job that it has enqueued or rescued, or a row that it has released.
 func (l *claimLearner) startsAnew(x *episode, c *change) bool {
 	looksForWork := l.polls[c.Site] && (c.hasCutoff() || c.Does(trace.Lock) || c.timing() == Deadline)
-	isPolled := looksForWork || l.polls[l.decidingQuery(x.run, c)]
+	// A DELETE claims nothing, although another thread of the worker may have polled just before it.
+	followsPoll := l.polls[l.decidingQuery(x.run, c)] && !c.Does(trace.DeleteRows)
+	isPolled := looksForWork || followsPoll
 	mayBeReleased := slices.ContainsFunc(x.updates, func(update *change) bool { return !update.onlyRenews(x.first) })
 	renews := x.first.timing() == Deadline && c.onlyRenews(x.first) && x.isTimely(c) && !mayBeReleased
 	return isPolled && c.Site != x.first.Site && c.commit != x.first.commit && !c.undoes(x.first) && !renews
