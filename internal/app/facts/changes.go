@@ -165,6 +165,14 @@ func (c change) ofTable(t *trace.Trace) *change {
 // IsCommitted reports whether a statement is known to have been committed.
 func (f *Facts) IsCommitted(statement int) bool { return commitOf(f.Trace, statement) >= 0 }
 
+// CommitOf returns the request that has committed the transaction of an event, or -1 if there is none.
+func (f *Facts) CommitOf(event int) int {
+	if !f.Events[event].InTransaction {
+		return -1
+	}
+	return commitOf(f.Trace, event)
+}
+
 // commitOf returns the request that has committed a statement, or -1.
 func commitOf(t *trace.Trace, statement int) int {
 	end := endOfTransaction(t, statement)

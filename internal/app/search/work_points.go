@@ -62,7 +62,7 @@ func (p point) towardsWork(from time.Duration) point {
 }
 
 // endOfWork returns the points at which a fault may leave some work done, but not recorded: the work itself or else the
-// request that follows it, and the next write. work is an event, or -1.
+// request that follows it, the next write, and the commit of the work. work is an event, or -1.
 func (p point) endOfWork(work int) (points []point) {
 	if work < 0 {
 		return nil
@@ -79,6 +79,9 @@ func (p point) endOfWork(work int) (points []point) {
 		if mayRecord {
 			break
 		}
+	}
+	if commit := p.CommitOf(work); commit >= 0 {
+		points = append(points, point{Facts: p.Facts, plan: p.plan, event: commit, endsWork: true})
 	}
 	return points
 }
