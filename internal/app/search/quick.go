@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // A quick search is the beginning of the full search. Its faults are the ones that have exposed the bugs of the
@@ -44,6 +45,7 @@ var quickRounds = []quickRound{
 	{round{plan.Crash, long}, point.acquires},
 	{round{plan.Crash, long}, point.leavesWorkUnrecorded},
 	{round{plan.LoseRequest, short}, point.leavesWorkUnrecorded},
+	{round{plan.LoseRequest, short}, point.commitsWork},
 	{round{plan.Crash, long}, point.writesData},
 	{round{plan.LoseRequest, long}, point.tendsLock},
 	{round{plan.LoseRequest, short}, point.writesData},
@@ -116,6 +118,8 @@ func (p point) writesData() bool { return p.request().Works() && !p.TouchesLock(
 func (p point) leavesWork() bool { return !p.releases() && !p.writesData() }
 
 func (p point) leavesWorkUnrecorded() bool { return p.endsWork }
+
+func (p point) commitsWork() bool { return p.endsWork && p.request().Does(trace.Commit) }
 
 func (p point) isUnlocked() bool { return p.hold() == nil }
 
