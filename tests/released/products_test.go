@@ -36,8 +36,13 @@ var products = []product{
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
 		programs: "gunicorn, RQ", invariant: "an address is allocated once, and its webhook is called once",
-		judgment: "An advisory lock covers the choice of the address and its insertion, and RQ repeats no job",
-		attempts: "5", obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup",
+		cause: "work-interrupted",
+		judgment: "The webhook is also called if the commit fails. This shows " +
+			"[in real time](../../tests/released/testdata/products/netbox/confirm.sh) too. Its maintainers have fixed " +
+			"[other rollbacks](" + github + "netbox-community/netbox/pull/23017); no report of this one was found",
+		attempts: "5",
+		obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup; " +
+			"a quick pass that missed the lost commit",
 		quick: "8.4, from a dump", full: notMeasured,
 	},
 	{
