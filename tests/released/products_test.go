@@ -22,16 +22,15 @@ func (p product) driver() string { return "tests/released/testdata/products/" + 
 
 const python = "python=3.12 pip"
 
-const notMeasured = "not measured"
-
 var products = []product{
 	{
 		name: "pretix", software: "pretix 2026.10.1", conda: python,
 		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
-		quick: "8.4",
-		full:  "126; unknown, because a run with a restart of Redis exceeds 50,000 requests or lines",
+		quick: "10",
+		full: "126 in the first search, which a bug in the simulated Redis made unknown. " +
+			"Since the fix, only the run without a verdict was repeated, and it passes",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
@@ -43,7 +42,7 @@ var products = []product{
 		attempts: "5",
 		obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup; " +
 			"a quick pass that missed the lost commit",
-		quick: "8.4, from a dump", full: notMeasured,
+		quick: "16", full: "70 in the first search, before the quick plans had this fault",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
