@@ -140,7 +140,8 @@ func TestAFullSearchReportsItsFirstFindingAsEarlyAsAQuickOne(t *testing.T) {
 	for _, isQuick := range []bool{true, false} {
 		programs := named("web", shopServer, "worker", resumesJob)
 		o := options.Options{Programs: programs, Requests: []string{post}, Once: `did job \d+`, Quick: isQuick}
-		report := searchWithTwoWorkers(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, copies.Config{})
+		s := search.Search{Options: o, Commands: 1}
+		report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
 		searchCase{code: judge.ExitViolation}.verify(t, &report)
 		runs[isQuick] = report.Cases[0].Searched
 	}
