@@ -59,10 +59,6 @@ func (f *Facts) EndOfWork() (end time.Duration, isDone bool) {
 func (f *Facts) PeriodOf(worker int, isScheduler bool) (period, last time.Duration) {
 	// Requests that follow each other within a round are no new round.
 	const round = time.Second / 10
-	type code struct {
-		line string
-		site trace.Hash
-	}
 	type series struct{ last, gap time.Duration }
 	all := map[code]series{}
 	for i := range f.Events {
@@ -71,12 +67,12 @@ func (f *Facts) PeriodOf(worker int, isScheduler bool) (period, last time.Durati
 		if e.Worker != worker || !e.IsRequest() || isHeartbeat {
 			continue
 		}
-		s, isKnown := all[code{e.Line, e.Site}]
+		s, isKnown := all[codeOf(e)]
 		if gap := e.At - s.last; isKnown && gap >= round {
 			s.gap = max(s.gap, gap.Round(round))
 		}
 		s.last = e.At
-		all[code{e.Line, e.Site}] = s
+		all[codeOf(e)] = s
 	}
 	for _, s := range all {
 		goesOn := s.last+s.gap+s.gap/2 >= f.Stop
@@ -143,25 +139,6 @@ func (f *Facts) DistancesToWork() []int {
 		}
 	}
 	return distances
-}
-
-// Redelivery returns how long after the run's fault another worker has taken up the work, or 0. It has if it does that
-// work, or makes the same claim although the run without faults has it only once. claim is that request.
-func (f *Facts) Redelivery(calm *Facts, claim int) time.Duration {
-	crashed := &calm.Events[claim]
-	work := calm.Events[calm.FirstWorkOf(calm.ProgramOf(crashed.Worker), crashed.At)].Site
-	isClaim := func(e *trace.Event) bool { return e.IsRequest() && e.Site == crashed.Site && e.Line == crashed.Line }
-	recurs := calm.Any(func(e *trace.Event) bool { return isClaim(e) && e.At > crashed.At+time.Second })
-	fault := f.LastFault()
-	for i := fault.Event + 1; i < len(f.Events); i++ {
-		e := &f.Events[i]
-		isRival := e.Worker != fault.Worker && e.Worker <= f.Workers
-		repeatsWork := e.Site == work && f.isEffect(i)
-		if isRival && (repeatsWork || (!recurs && isClaim(e) && !f.IsRefused(i))) {
-			return max(e.At-f.Events[fault.Event].At, time.Millisecond)
-		}
-	}
-	return 0
 }
 
 // passesLockOn reports whether one of several programs has got a lock that another worker has had. A queue gives each

@@ -28,6 +28,9 @@ type planner struct {
 	startup time.Duration
 	// programSet is nil unless the application has several programs.
 	programSet *programSet
+	// redelivery is the length of a pause that outlasts a redelivery in one program that never ends, or 0.
+	// redeliveryStop is the length of a run that has room for it.
+	redelivery, redeliveryStop time.Duration
 }
 
 // recoveryTime is the time that a program needs to recover from any fault.

@@ -30,6 +30,9 @@ func (p point) at(event int) point { return point{Facts: p.Facts, plan: p.plan, 
 
 func (p point) request() *trace.Event { return &p.Events[p.event] }
 
+// program returns the name of the program that makes the request, or "" if there is only one.
+func (p point) program() string { return p.ProgramOf(p.request().Worker) }
+
 // fault returns a fault at the point's request.
 func (p point) fault(kind plan.Kind) plan.Fault {
 	return plan.Fault{Kind: kind, Worker: p.request().Worker, Request: p.request().Request}

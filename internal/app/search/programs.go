@@ -70,7 +70,11 @@ func (e *programSet) castCalm(p plan.Plan) plan.Plan {
 }
 
 // noteTime remembers when a point's request is made, so that a run with a fault there lasts long enough.
+// The receiver may be nil.
 func (e *programSet) noteTime(p point) {
+	if e == nil {
+		return
+	}
 	id := requestID{p.request().Worker, p.request().Request}
 	e.requestTimes[id] = max(e.requestTimes[id], p.request().End())
 }

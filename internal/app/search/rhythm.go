@@ -91,12 +91,8 @@ func (e *programSet) showsMore(longer, first *facts.Facts) bool {
 
 // learnRhythm learns from a run without faults, and returns why the rhythm is not known, or no reason.
 func (e *programSet) learnRhythm(f *facts.Facts) reason {
-	e.lease, e.longest = f.UsersLease(), longestStop+longestStop/2
+	e.lease, e.longest = f.UsersLease(), longestRun(f.Trace, len(e.programs.Replicas()))
 	e.workEnd, _ = f.EndOfWork()
-	replicas, workers := time.Duration(len(e.programs.Replicas())), time.Duration(f.Workers)
-	for e.longest > f.Stop && !fits(f.Trace, e.longest*replicas/workers) {
-		e.longest = (e.longest * 4 / 5).Round(time.Second)
-	}
 	for worker := 1; worker <= f.Workers; worker++ {
 		if period, last := f.PeriodOf(worker, slices.Contains(e.schedulers, f.ProgramOf(worker))); period > e.period {
 			e.period, e.round = period, last
@@ -106,6 +102,15 @@ func (e *programSet) learnRhythm(f *facts.Facts) reason {
 		return because(SilentScheduler, program, format.Seconds(f.Stop))
 	}
 	return reason{}
+}
+
+// longestRun returns the length of the longest run of some workers that fits a trace, judging by a usual run.
+func longestRun(usual *trace.Trace, workers int) time.Duration {
+	longest := longestStop + longestStop/2
+	for longest > usual.Stop && !fits(usual, longest*time.Duration(workers)/time.Duration(usual.Workers)) {
+		longest = (longest * 4 / 5).Round(time.Second)
+	}
+	return longest
 }
 
 // excludeUncheckedLeases leaves out the leases that guard nothing which the invariant sees, and that would make every
@@ -131,25 +136,25 @@ func (c *calibration) excludeUncheckedLeases() (r result, err error) {
 // followRhythm measures the redelivery, and finds out whether the runs have room for a takeover.
 func (c *calibration) followRhythm() (r result, err error) {
 	n, e := c.planner, c.planner.programSet
-	if e == nil {
-		return r, nil
+	if e != nil {
+		c.profile.Work = c.examine(c.alone).TotalWork()
 	}
-	c.profile.Work = c.examine(c.alone).TotalWork()
-	if len(c.found.list) > 0 || c.Only != nil || c.evidence.whyUnproven().isSet() {
+	switch {
+	case !n.workload().hasFixedStop || !c.mayPass() || c.Only != nil:
 		return r, nil
+	case e == nil:
+		return c.outlastRedelivery()
 	}
 	for _, o := range c.together {
 		e.lease = max(e.lease, c.examine(o).UsersLease())
 	}
 	for _, p := range c.claims() {
-		delay, waited, err := c.measureRedelivery(p)
-		switch program := p.ProgramOf(p.request().Worker); {
+		delay, err := c.measureRedelivery(p, &r, e.longest, e.takeoverTime(), 4*time.Minute, longestStop)
+		switch {
 		case err != nil:
 			return r, err
 		case delay > slowestRhythm+e.lease:
-			r.doubt = because(SlowRedelivery, program, format.Seconds(delay.Round(time.Second)))
-		case delay == 0 && waited > 0:
-			r.omit(NoRedelivery, program, format.Seconds(waited))
+			r.doubt = because(SlowRedelivery, p.program(), format.Seconds(delay.Round(time.Second)))
 		default:
 			e.redelivery = max(e.redelivery, delay)
 		}
@@ -168,61 +173,4 @@ func (c *calibration) followRhythm() (r result, err error) {
 		r.doubt = cmp.Or(r.doubt, because(NoRoomForTakeover, format.Seconds(e.takeoverTime()), format.Seconds(room)))
 	}
 	return r, nil
-}
-
-func (c *calibration) experiment(j Job) (*outcome, error) {
-	return withinBudget(c.executor.budget, c.executor.experiment, j)
-}
-
-// claims returns, for each program that takes its work from others, the point at which it begins that work.
-func (c *calibration) claims() (claims []point) {
-	for _, scale := range c.planner.programSet.programs {
-		var best *point
-		for _, p := range c.points {
-			worker := p.request().Worker
-			work := p.FirstWorkOf(scale.Program, c.planner.programSet.warmup())
-			if work < 0 || worker != p.Events[work].Worker || p.event >= work || p.Facts != c.points[0].Facts {
-				continue
-			}
-			isCalled := p.Any(func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Received })
-			isBetter := best == nil || p.acquires() || (!best.acquires() && p.event > best.event)
-			if isBetter && !isCalled && !slices.Contains(c.profile.Jobs, scale.Program) {
-				best = &p
-			}
-		}
-		if best != nil {
-			claims = append(claims, *best)
-		}
-	}
-	return claims
-}
-
-// measureRedelivery takes a worker away at a point, and returns how long it takes until another takes up its work,
-// or 0 if none has in the time that it has waited. A pause is the slower case, because no restart helps. Without a
-// rival, only the restart after a crash can take the work up.
-func (c *calibration) measureRedelivery(p point) (delay, waited time.Duration, _ error) {
-	e, at := c.planner.programSet, p.request().At
-	isRival := func(name string) bool { return name == p.ProgramOf(p.request().Worker)+".2" }
-	fault := p.fault(plan.Crash)
-	for _, wait := range []time.Duration{e.takeoverTime(), 4 * time.Minute, longestStop} {
-		if wait = min(wait, e.longest-at).Round(time.Second); wait <= waited {
-			continue
-		}
-		if slices.ContainsFunc(p.Replicas, isRival) || len(c.Programs) == 0 {
-			fault.Kind, fault.For = plan.PauseAfter, wait
-		}
-		without := p.plan.WithFaults(fault)
-		without.Stop = (at + wait).Round(time.Second)
-		o, err := c.experiment(Job{Plan: without, Exact: true})
-		if err != nil {
-			return 0, waited, err
-		}
-		if o.provesNothing() || o.Missed || o.facts.Stored().LeftBehind() != nil { // other runs report that
-			break
-		}
-		if delay, waited = o.facts.Stored().Redelivery(p.Facts, p.event), wait; delay > 0 {
-			break
-		}
-	}
-	return delay, waited, nil
 }

@@ -47,7 +47,7 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 // towardsWork returns the last point of the same class before its program first does work. It returns p if there is
 // none, or if p is a part of that work.
 func (p point) towardsWork(from time.Duration) point {
-	work := p.FirstWorkOf(p.ProgramOf(p.request().Worker), from)
+	work := p.FirstWorkOf(p.program(), from)
 	if end, _ := p.EndOfWork(); work < 0 || (p.event >= work && p.request().At <= end) {
 		return p
 	}

@@ -313,10 +313,13 @@ func (w endless) faultPoints(c *calmRuns) []point {
 }
 
 func (w endless) stopOf(p plan.Plan) time.Duration {
-	if w.extends && !p.IsCalm() {
-		return w.stop + w.recoveryTime()
+	switch {
+	case p.IsCalm():
+		return w.stop
+	case w.extends:
+		return max(w.stop+w.recoveryTime(), w.redeliveryStop)
 	}
-	return w.stop
+	return max(w.stop, w.redeliveryStop)
 }
 
 func (w endless) withRivals(second plan.Plan, _ round, p point) (plan.Plan, bool) {

@@ -1,0 +1,89 @@
+package facts
+
+import (
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// burstTime is the time within which the requests for one job follow each other.
+const burstTime = time.Second
+
+// code identifies the requests that one statement of a program makes.
+type code struct {
+	line string
+	site trace.Hash
+}
+
+func codeOf(e *trace.Event) code { return code{e.Line, e.Site} }
+
+// Redelivery returns how long after the run's fault other workers have taken up work, or 0. calm is the run without
+// that fault, and claim is its request. A rival that works on other jobs proves nothing, so isComplete is true only
+// if no work is missing, or if a rival has later begun a job once more than in the calm run.
+func (f *Facts) Redelivery(calm *Facts, claim int) (delay time.Duration, isComplete bool) {
+	claimed, fault := &calm.Events[claim], f.LastFault()
+	work := calm.Events[calm.FirstWorkOf(calm.ProgramOf(claimed.Worker), claimed.At)].Site
+	missing, workEnd := 1, claimed.At
+	if end, isDone := calm.EndOfWork(); isDone {
+		missing = max(calm.countEffects(work, len(calm.Events))-f.countEffects(work, fault.Event), 1)
+		workEnd = max(workEnd, end)
+	}
+	// A restarted worker repeats the requests of its start, which may have come shortly before the claim.
+	expected := calm.jobRequests(claim, workEnd, fault.Is(trace.Paused))
+	var repeatedAfter time.Duration
+	for i := range f.Events {
+		e := &f.Events[i]
+		left, isOfJob := expected[codeOf(e)]
+		if isOfJob = isOfJob && !f.IsRefused(i); isOfJob {
+			expected[codeOf(e)]--
+		}
+		if isRival := e.Worker != fault.Worker && e.Worker <= f.Workers; !isRival || i <= fault.Event {
+			continue
+		}
+		elapsed := max(e.At-f.Events[fault.Event].At, time.Millisecond)
+		followsOtherJobs := delay == 0 || elapsed > delay+burstTime
+		switch {
+		case e.Site == work && f.isEffect(i):
+			if missing--; missing == 0 {
+				return elapsed, true
+			}
+			delay, repeatedAfter = elapsed, 0
+		case isOfJob && left <= 0 && followsOtherJobs && repeatedAfter == 0:
+			repeatedAfter = elapsed
+		}
+	}
+	return max(delay, repeatedAfter), repeatedAfter > 0
+}
+
+// countEffects returns how often the workers do one kind of work before an event.
+func (f *Facts) countEffects(site trace.Hash, before int) (n int) {
+	for i := range before {
+		if f.Events[i].Site == site && f.isEffect(i) {
+			n++
+		}
+	}
+	return n
+}
+
+// jobRequests counts the requests that workers make only for a job: those like a claim, and if withEarlier is true,
+// like the requests that lead to it. A request that is still made after the end of the work is a poll.
+func (f *Facts) jobRequests(claim int, workEnd time.Duration, withEarlier bool) map[code]int {
+	claimed := &f.Events[claim]
+	counts := map[code]int{codeOf(claimed): 0}
+	for i := claim - 1; withEarlier && i >= 0 && f.Events[i].At >= claimed.At-burstTime; i-- {
+		if e := &f.Events[i]; e.Worker == claimed.Worker && e.IsRequest() {
+			counts[codeOf(e)] = 0
+		}
+	}
+	for i := range f.Events {
+		e := &f.Events[i]
+		switch _, isCounted := counts[codeOf(e)]; {
+		case !isCounted:
+		case e.At > workEnd+burstTime:
+			delete(counts, codeOf(e))
+		case !f.IsRefused(i):
+			counts[codeOf(e)]++
+		}
+	}
+	return counts
+}
