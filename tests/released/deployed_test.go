@@ -16,7 +16,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/text"
 )
 
-var fullSearches = flag.Bool("full", false, "give each product a full search, which may take hours")
+var (
+	fullSearches = flag.Bool("full", false, "give each product a full search, which may take hours")
+	shard        = flag.String("shard", "", "search only this part, such as 1/2; a part may lack the product's bug")
+)
 
 // TestProducts searches each product up to its first bug, or to a pass, and logs the report and its cost.
 // With -artifacts, the pages of its findings are kept.
@@ -33,6 +36,9 @@ func TestProducts(t *testing.T) {
 			cmd := exec.CommandContext(t.Context(), program, "test", "--first")
 			if !*fullSearches {
 				cmd.Args = append(cmd.Args, "--quick")
+			}
+			if *shard != "" {
+				cmd.Args = append(cmd.Args, "--shard", *shard)
 			}
 			cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &output, t.Output()
 			cmd.Env = append(os.Environ(), libraries{conda: p.conda}.install(t, driver)...)
