@@ -28,6 +28,9 @@ type point struct {
 // at returns another point of the same run.
 func (p point) at(event int) point { return point{Facts: p.Facts, plan: p.plan, event: event} }
 
+// equal reports whether two points are the same event of the same run.
+func (p point) equal(q point) bool { return p.Facts == q.Facts && p.event == q.event }
+
 func (p point) request() *trace.Event { return &p.Events[p.event] }
 
 // program returns the name of the program that makes the request, or "" if there is only one.

@@ -30,6 +30,8 @@ type programSet struct {
 	// hasOwnStop is true if the user has chosen the length of the runs.
 	hasOwnStop bool
 	rhythm
+	// workRuns has a point of each run whose work gets faults: one for each request command.
+	workRuns []point
 	// requestTimes has the time of each request that gets faults.
 	requestTimes map[requestID]time.Duration
 }

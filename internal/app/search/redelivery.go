@@ -20,56 +20,68 @@ func (c *calibration) experiment(j Job) (*outcome, error) {
 
 // claims returns, for each program that takes its work from others, the point at which it begins that work.
 func (c *calibration) claims() (claims []point) {
-	for _, scale := range c.planner.programSet.programs {
-		var best *point
-		for _, p := range c.points {
-			worker := p.request().Worker
-			work := p.FirstWorkOf(scale.Program, c.planner.programSet.warmup())
-			if work < 0 || worker != p.Events[work].Worker || p.event >= work || p.Facts != c.points[0].Facts {
-				continue
-			}
-			isCalled := p.Any(func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Received })
-			isBetter := best == nil || p.acquires() || (!best.acquires() && p.event > best.event)
-			if isBetter && !isCalled && !slices.Contains(c.profile.Jobs, scale.Program) {
-				best = &p
-			}
+	e := c.planner.programSet
+	for _, scale := range e.programs {
+		work, ok := e.firstWork(scale.Program)
+		if !ok || slices.Contains(c.profile.Jobs, scale.Program) {
+			continue
 		}
-		if best != nil {
-			claims = append(claims, *best)
+		isCall := func(e *trace.Event) bool { return e.Worker == work.request().Worker && e.Kind == trace.Received }
+		if claim, ok := work.claimAmong(c.points); ok && !work.Any(isCall) {
+			claims = append(claims, claim)
 		}
 	}
 	return claims
 }
 
-// lastClaim returns the last request before the first work of a run at which a worker may own a job for an unknown
+// claimAmong returns the request before the point's work that is likeliest to claim it: the last acquire among some
+// points, or else the last of them, or else the last request of the queue's library.
+func (p point) claimAmong(points []point) (claim point, ok bool) {
+	earlier := slices.Collect(p.earlierRequests)
+	if len(earlier) == 0 {
+		return claim, false
+	}
+	isPoint := func(q point) bool { return slices.ContainsFunc(points, q.equal) }
+	isAcquire := func(q point) bool { return q.acquires() && isPoint(q) }
+	i := slices.IndexFunc(earlier, isAcquire)
+	if i < 0 {
+		i = max(slices.IndexFunc(earlier, isPoint), 0)
+	}
+	return earlier[i], true
+}
+
+// untimedClaim returns the last request before the point's work at which its worker may own a job for an unknown
 // time. It returns false if there is none, or if the work is done under a claim whose lease is known.
-func (p point) lastClaim() (point, bool) {
+func (p point) untimedClaim() (claim point, ok bool) {
 	isTimedClaim := func(h *facts.Hold) bool { return h.IsClaim() && h.TTL > 0 }
 	isLock := func(h *facts.Hold) bool { return !h.IsClaim() }
-	work := p.FirstWorkOf("", 0)
-	if work < 0 || slices.ContainsFunc(p.HeldAt(work), isTimedClaim) {
-		return p, false
+	if slices.ContainsFunc(p.HeldAt(p.event), isTimedClaim) {
+		return claim, false
 	}
-	for i := work - 1; i >= 0; i-- {
-		e, holds := &p.Events[i], p.HeldAt(i)
-		concernsLock := slices.ContainsFunc(holds, isLock) || (len(holds) == 0 && p.TouchesLock(i))
-		if e.Worker == p.Events[work].Worker && isTurn(e) && !concernsLock {
-			return p.at(i), true
+	for q := range p.earlierRequests {
+		holds := q.HeldAt(q.event)
+		concernsLock := slices.ContainsFunc(holds, isLock) || (len(holds) == 0 && q.TouchesLock(q.event))
+		if !concernsLock {
+			return q, true
 		}
 	}
-	return p, false
+	return claim, false
 }
 
 // outlastRedelivery lengthens the runs with faults of one program that never ends, so that they outlast a redelivery.
 func (c *calibration) outlastRedelivery() (r result, _ error) {
 	n := c.planner
-	p, hasClaim := n.firstPoint(c.together[0]).lastClaim()
-	if !hasClaim || c.unchecked || c.Workers == 1 {
+	work, hasWork := n.firstPoint(c.together[0]).firstWork("", 0)
+	if !hasWork || c.unchecked || c.Workers == 1 {
+		return r, nil
+	}
+	p, hasClaim := work.untimedClaim()
+	if !hasClaim {
 		return r, nil
 	}
 	longest := longestRun(p.Trace, c.Workers)
 	delay, err := c.measureRedelivery(p, &r, longest, n.stop-p.request().At, afterLease(slowestRhythm))
-	usual := p.Events[p.FirstWorkOf("", 0)].At - p.request().At
+	usual := work.request().At - p.request().At
 	if err != nil || delay <= usual+finishTime { // the work has not waited for the paused worker
 		return r, err
 	}
@@ -91,7 +103,8 @@ func (c *calibration) outlastRedelivery() (r result, _ error) {
 // pausesAcrossRedelivery returns the pauses of one program between its claim and its work that outlast a redelivery.
 func (g *program) pausesAcrossRedelivery() (r result, _ error) {
 	n := g.planner
-	for _, p := range n.firstPoint(g.together[0]).beforeWork("", 0) {
+	work, _ := n.firstPoint(g.together[0]).firstWork("", 0) // the redelivery was measured at that work
+	for _, p := range work.lastUnlocked() {
 		r.plans = append(r.plans, n.pauseAt(p, n.redelivery))
 	}
 	r.plans = g.shard(r.plans)

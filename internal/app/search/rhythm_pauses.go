@@ -44,11 +44,12 @@ func (g *program) pausesAcrossSweep() (result, error) {
 	}
 	var points []point
 	for _, scale := range e.programs {
-		points = append(points, g.points[0].beforeWork(scale.Program, e.warmup())...)
+		if work, ok := e.firstWork(scale.Program); ok {
+			points = append(points, work.lastUnlocked()...)
+		}
 	}
 	for _, p := range g.points {
-		isKnown := slices.ContainsFunc(points, func(q point) bool { return q.Facts == p.Facts && q.event == p.event })
-		if !isKnown && !p.IsRefused(p.event) && !p.IsBrokersOwn(p.event) {
+		if !slices.ContainsFunc(points, p.equal) && !p.IsRefused(p.event) && !p.IsBrokersOwn(p.event) {
 			points = append(points, p)
 		}
 	}
@@ -61,15 +62,16 @@ func (g *program) pausesAcrossSweep() (result, error) {
 	return result{plans: plans}, nil
 }
 
-// beforeWork returns the last requests without a lock that a program makes before it first works, the latest first.
+// lastUnlocked returns the last requests without a lock that a worker makes before the point, the latest first.
 // They count even if they seem to come from a framework, because a helper function of the user's looks the same.
-func (p point) beforeWork(program string, from time.Duration) (points []point) {
+func (p point) lastUnlocked() (points []point) {
 	const count = 2
-	work := p.FirstWorkOf(program, from)
-	for i := work - 1; i >= 0 && len(points) < count; i-- {
-		e := &p.Events[i]
-		if e.Worker == p.Events[work].Worker && isTurn(e) && !p.IsLocked(i) && !p.TouchesLock(i) {
-			points = append(points, p.at(i))
+	for q := range p.earlierRequests {
+		if !q.IsLocked(q.event) && !q.TouchesLock(q.event) {
+			points = append(points, q)
+		}
+		if len(points) == count {
+			break
 		}
 	}
 	return points

@@ -13,35 +13,64 @@ import (
 
 // faultPoints moves each point to the request that leads to work, and adds the requests that end that work.
 func (w mixed) faultPoints(c *calmRuns) (points []point) {
+	e := w.programSet
 	hasRivals := func(o *outcome) bool { return len(o.plan.Starts) > 1 }
 	runs := append(slices.DeleteFunc(slices.Clone(c.together), hasRivals), c.together[0])
 	add := func(p point) {
-		i := slices.IndexFunc(points, func(q point) bool { return q.Facts == p.Facts && q.event == p.event })
+		i := slices.IndexFunc(points, p.equal)
 		if i >= 0 {
 			points[i].endsWork = points[i].endsWork || p.endsWork
 			return
 		}
 		points = append(points, p)
-		w.programSet.noteTime(p)
+		e.noteTime(p)
 	}
 	for _, p := range w.pointsOf(runs...) {
-		add(p.towardsWork(w.programSet.warmup()))
+		add(p.towardsWork(e.warmup()))
 	}
-	ofEachRun := slices.CompactFunc(slices.Clone(points), func(a, b point) bool { return a.Facts == b.Facts })
-	if len(ofEachRun) == 0 { // the queue's library makes all requests, but a fault may still repeat the work
-		ofEachRun = append(ofEachRun, w.firstPoint(runs[0]))
-	}
-	for i, run := range ofEachRun {
-		if i > 0 && !run.isAlone() {
+	e.workRuns = nil
+	for i, o := range runs {
+		if i > 0 && hasRivals(o) {
 			continue
 		}
-		for _, scale := range w.programSet.programs {
-			for _, p := range run.endOfWork(run.FirstWorkOf(scale.Program, w.programSet.warmup())) {
+		// A run has no point if libraries make all its new requests, but a fault may still repeat its work.
+		run := w.firstPoint(o)
+		if k := slices.IndexFunc(points, func(p point) bool { return p.Trace == o.Trace }); k >= 0 {
+			run = points[k].at(0)
+		}
+		e.workRuns = append(e.workRuns, run)
+		for _, scale := range e.programs {
+			for _, p := range run.endOfWork(run.FirstWorkOf(scale.Program, e.warmup())) {
 				add(p)
 			}
 		}
 	}
 	return points
+}
+
+// firstWork returns the first work of a program, in the first run in which it does any.
+func (e *programSet) firstWork(program string) (work point, ok bool) {
+	for _, run := range e.workRuns {
+		if work, ok = run.firstWork(program, e.warmup()); ok {
+			break
+		}
+	}
+	return work, ok
+}
+
+// firstWork returns the first work of a program in the point's run, which may be a line of output.
+func (p point) firstWork(program string, from time.Duration) (work point, ok bool) {
+	event := p.FirstWorkOf(program, from)
+	return p.at(event), event >= 0
+}
+
+// earlierRequests yields the requests that the point's worker has made before it, the latest first.
+func (p point) earlierRequests(yield func(point) bool) {
+	for i := p.event - 1; i >= 0; i-- {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && isTurn(e) && !yield(p.at(i)) {
+			return
+		}
+	}
 }
 
 // towardsWork returns the last point of the same class before its program first does work. It returns p if there is

@@ -94,6 +94,10 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 			named("web", shopServer, "worker", resumesJob+"; call('INCR', 'finished')"),
 			searchCase{code: judge.ExitViolation, cause: "work-interrupted"},
 		},
+		"a library redelivers the job long after the restart": {
+			named("web", shopServer, "worker", redelivering(100)+"; call('INCR', 'finished'); call('LLEN', 'jobs')"),
+			searchCase{code: judge.ExitViolation, holds: printedTwice("did job 7")},
+		},
 		"a lock without a TTL": {
 			named("web", shopServer, "worker", noTTL, "clock", sweeper),
 			searchCase{code: judge.ExitUnknown, has: []string{"can leave lock without a TTL"}},
@@ -118,6 +122,42 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 			c.verify(t, &report)
 		})
 	}
+}
+
+// Only the memory of the consumers knows how long a job has been taken, so no lease can be recognized.
+func TestOneProgramRunsUntilItsRedelivery(t *testing.T) {
+	consumer := func(work string) string {
+		return `idle = 0
+while True:
+ if call('RPOPLPUSH', 'jobs', 'taken'):
+  ` + work + `
+  call('DEL', 'taken')
+ idle = idle + 1 if call('LINDEX', 'taken', 0) else 0
+ if idle > 18: call('RPOPLPUSH', 'taken', 'jobs')
+ time.sleep(5)`
+	}
+	for name, c := range map[string]searchCase{
+		"a job that is repeated is a bug": {
+			worker: consumer("print('did job 7')"), once: `did job \d+`,
+			code: judge.ExitViolation, holds: printedTwice("did job 7"),
+		},
+		"a job that is late is not lost": {
+			worker: consumer("call('SADD', 'done', 7)"), check: `test "$(redis-cli scard done)" = 1`,
+			notOmits: search.NoRedelivery,
+		},
+	} {
+		c.setup, c.stop = "redis-cli rpush jobs 7", 20*time.Second
+		t.Run(name, c.run)
+	}
+}
+
+// The consumer's requests all seem to be a library's, and only the second request command leads to its work.
+func TestEachRequestCommandGetsFaultsAtTheEndOfItsWork(t *testing.T) {
+	server := handler("if path == '/pay' and call('SADD', 'paid', 7) == '1': call('RPUSH', 'jobs', 7)\nrespond('ok')")
+	programs := named("web", server, "worker", resumesJob+"; call('INCR', 'finished')")
+	o := options.Options{Programs: programs, Requests: []string{post, post + "/pay"}, Once: `did job \d+`, Quick: true}
+	report := searchWithTwoWorkers(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 2}, copies.Config{})
+	searchCase{code: judge.ExitViolation, cause: "work-interrupted"}.verify(t, &report)
 }
 
 // The consumer ends its polls and its job with the same requests, so only their position distinguishes them.
