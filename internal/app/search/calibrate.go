@@ -120,6 +120,10 @@ func (c *calibration) learn(j Job) (*outcome, error) {
 	return o, nil
 }
 
+func (c *calibration) experiment(j Job) (*outcome, error) {
+	return withinBudget(c.executor.budget, c.executor.experiment, j)
+}
+
 // learnAlone learns from a job with one worker, and ends the search if the workload objects to its run.
 func (c *calibration) learnAlone(j Job) (o *outcome, r result, err error) {
 	if o, err = c.learn(j); err != nil {

@@ -14,10 +14,6 @@ import (
 // A queue may keep its leases in any form, or only in the memory of a sweeper. So the time until a rival gets the
 // work of a failed worker is measured: the worker is taken away after it has claimed a job.
 
-func (c *calibration) experiment(j Job) (*outcome, error) {
-	return withinBudget(c.executor.budget, c.executor.experiment, j)
-}
-
 // claims returns, for each program that takes its work from others, the point at which it begins that work.
 func (c *calibration) claims() (claims []point) {
 	e := c.planner.programSet
@@ -68,10 +64,16 @@ func (p point) untimedClaim() (claim point, ok bool) {
 	return claim, false
 }
 
+// firstWork returns the first work of the only program, which may have a name, when its workers start together.
+func (g *program) firstWork() (work point, ok bool) {
+	run := g.planner.firstPoint(g.together[0])
+	return run.firstWork(run.ProgramOf(1), 0)
+}
+
 // outlastRedelivery lengthens the runs with faults of one program that never ends, so that they outlast a redelivery.
 func (c *calibration) outlastRedelivery() (r result, _ error) {
 	n := c.planner
-	work, hasWork := n.firstPoint(c.together[0]).firstWork("", 0)
+	work, hasWork := c.firstWork()
 	if !hasWork || c.unchecked || c.Workers == 1 {
 		return r, nil
 	}
@@ -103,7 +105,7 @@ func (c *calibration) outlastRedelivery() (r result, _ error) {
 // pausesAcrossRedelivery returns the pauses of one program between its claim and its work that outlast a redelivery.
 func (g *program) pausesAcrossRedelivery() (r result, _ error) {
 	n := g.planner
-	work, _ := n.firstPoint(g.together[0]).firstWork("", 0) // the redelivery was measured at that work
+	work, _ := g.firstWork() // the redelivery was measured at that work
 	for _, p := range work.lastUnlocked() {
 		r.plans = append(r.plans, n.pauseAt(p, n.redelivery))
 	}

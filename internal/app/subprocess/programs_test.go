@@ -126,6 +126,7 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 
 // Only the memory of the consumers knows how long a job has been taken, so no lease can be recognized.
 func TestOneProgramRunsUntilItsRedelivery(t *testing.T) {
+	const setup, stop = "redis-cli rpush jobs 7", 20 * time.Second
 	consumer := func(work string) string {
 		return `idle = 0
 while True:
@@ -146,9 +147,16 @@ while True:
 			notOmits: search.NoRedelivery,
 		},
 	} {
-		c.setup, c.stop = "redis-cli rpush jobs 7", 20*time.Second
+		c.setup, c.stop = setup, stop
 		t.Run(name, c.run)
 	}
+	t.Run("the program has a name", func(t *testing.T) {
+		o := options.Options{
+			Programs: named("worker", consumer("print('did job 7')")), Setup: setup, Once: `did job \d+`, For: stop,
+		}
+		report := searchWithTwoWorkers(t, build(t, NewOptions(o)), search.Search{Options: o}, copies.Config{})
+		searchCase{code: judge.ExitViolation, holds: printedTwice("did job 7")}.verify(t, &report)
+	})
 }
 
 // The consumer's requests all seem to be a library's, and only the second request command leads to its work.
