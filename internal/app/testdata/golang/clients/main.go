@@ -30,7 +30,7 @@ func main() {
 	map[string]func(){
 		"lines": lines, "query": query, "setup": setup, "serve": serve, "request": request, "check": checkStock,
 		"listen": listen, "sentinel": drawWithSentinel, "cluster": drawWithCluster, "redlock": drawWithRedlock,
-		"mysql": drawWithMySQL, "reset-mysql": resetMySQL, "check-mysql": checkMySQL,
+		"mysql": drawWithMySQL, "reset-mysql": resetMySQL, "check-mysql": checkMySQL, "queue": queueJobs,
 	}[os.Args[1]]()
 }
 
@@ -96,6 +96,22 @@ func serve() {
 			db.Decr(ctx, "stock")
 		}
 		fmt.Fprintln(w, "saw", stock, "in", time.Now().UTC().Format(time.DateOnly))
+	})))
+}
+
+// queueJobs queues a job for the first request, and again every 30 seconds until it is done.
+func queueJobs() {
+	go func() {
+		for range time.Tick(30 * time.Second) {
+			if db.Exists(ctx, "paid").Val() == 1 && db.Exists(ctx, "done").Val() == 0 {
+				db.RPush(ctx, "jobs", 7)
+			}
+		}
+	}()
+	check(http.ListenAndServe(":"+os.Getenv("PORT"), http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		if db.SAdd(ctx, "paid", 7).Val() == 1 {
+			db.RPush(ctx, "jobs", 7)
+		}
 	})))
 }
 
