@@ -23,10 +23,11 @@ func plannedFaults(t *testing.T, s search.Search, stored []storedRun) (plans []p
 	s.Orders = -1
 	replay := replaying(stored)
 	run(t, s, runnerFunc(func(ctx context.Context, j search.Job, b search.Batch) *trace.Trace {
+		if recorded := replay(ctx, j, b); recorded != nil && (j.Plan.IsCalm() || measuresRedelivery(j)) {
+			return recorded
+		}
 		if !j.Plan.IsCalm() {
 			plans = append(plans, j.Plan)
-		} else if recorded := replay(ctx, j, b); recorded != nil {
-			return recorded
 		}
 		missed := *stored[0].Trace
 		missed.Missed = !j.Plan.IsCalm()

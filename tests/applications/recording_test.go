@@ -115,7 +115,7 @@ func sameJob(a, b search.Job) bool {
 }
 
 // replaying returns a runner that answers each job with the next stored run of that job. It has no
-// trace for any other job, which ends the search.
+// trace for any other job, which ends the search. Only the measurement of a redelivery misses its fault instead.
 func replaying(stored []storedRun) runnerFunc {
 	used := make([]bool, len(stored))
 	return func(_ context.Context, j search.Job, _ search.Batch) *trace.Trace {
@@ -125,6 +125,16 @@ func replaying(stored []storedRun) runnerFunc {
 				return run.Trace
 			}
 		}
-		return nil
+		if !measuresRedelivery(j) {
+			return nil
+		}
+		missed := *stored[0].Trace
+		missed.Missed = true
+		return &missed
 	}
+}
+
+// measuresRedelivery reports whether a job of the calibration pauses a worker until the run ends.
+func measuresRedelivery(j search.Job) bool {
+	return j.Exact && !j.Plan.IsCalm() && j.Plan.Last().Kind == plan.PauseAfter
 }

@@ -34,17 +34,20 @@ func (f *Facts) Redelivery(calm *Facts, claim int) (delay time.Duration, isCompl
 	for i := range f.Events {
 		e := &f.Events[i]
 		left, isOfJob := expected[codeOf(e)]
-		if isOfJob = isOfJob && !f.IsRefused(i); isOfJob {
+		isOfJob = isOfJob && !f.IsRefused(i)
+		if isOfJob {
 			expected[codeOf(e)]--
 		}
-		if isRival := e.Worker != fault.Worker && e.Worker <= f.Workers; !isRival || i <= fault.Event {
+		isRival := e.Worker != fault.Worker && e.Worker <= f.Workers
+		if !isRival || i <= fault.Event {
 			continue
 		}
 		elapsed := max(e.At-f.Events[fault.Event].At, time.Millisecond)
 		followsOtherJobs := delay == 0 || elapsed > delay+burstTime
 		switch {
 		case e.Site == work && f.isEffect(i):
-			if missing--; missing == 0 {
+			missing--
+			if missing == 0 {
 				return elapsed, true
 			}
 			delay, repeatedAfter = elapsed, 0
