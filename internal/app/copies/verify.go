@@ -3,6 +3,7 @@ package copies
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -77,6 +78,8 @@ func (r *Runner) verify(ctx context.Context, c *comparison) error {
 		return err
 	}
 	r.stale = staleRuns{}
+	r.slow(fmt.Sprintf("the search begins again with fewer copies, because they have changed the run %s; see %s",
+		c.plan, manualFor(c.profile.Workload)))
 	return search.ErrRestart
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,6 +17,8 @@ import (
 
 // program is an executor whose copies differ from fresh starts wherever differs is true.
 type program struct {
+	// notices has what the user was told.
+	notices []string
 	differs func(Task) bool
 	// fresh has the size of the batch of each fresh run.
 	fresh []int
@@ -48,7 +51,8 @@ func pass(t *testing.T, p *program, workload trace.Workload) (*Runner, error) {
 		}
 		plans = append(plans, parsed)
 	}
-	r, profile := New(p, Config{}), facts.NewProfile(nil, nil)
+	notify := func(reason string) { p.notices = append(p.notices, reason) }
+	r, profile := New(p, Config{Slow: notify}), facts.NewProfile(nil, nil)
 	profile.Workload = workload
 	r.Run(t.Context(), search.Batch{Jobs: []search.Job{{Plan: plans[0], Fresh: true}}, Profile: profile})
 	if err := r.Calibrate(t.Context(), profile, plans[1], time.Time{}); err != nil {
@@ -109,7 +113,11 @@ func TestCopiesThatDifferAreGivenUp(t *testing.T) {
 		t.Errorf("in every run: %v, %+v", err, r.uncopied)
 	}
 	hasFault := func(task Task) bool { return !task.Plan.IsCalm() }
-	r, err := pass(t, &program{differs: hasFault}, trace.Service)
+	p := &program{differs: hasFault}
+	r, err := pass(t, p, trace.Service)
+	if len(p.notices) != 1 || !strings.Contains(p.notices[0], "/w1/sigterm/1/0s") {
+		t.Errorf("the user is not told which run makes the search begin again: %q", p.notices)
+	}
 	if !errors.Is(err, search.ErrRestart) || !r.uncopied.Workers {
 		t.Errorf("under a fault: %v, %+v", err, r.uncopied)
 	}
