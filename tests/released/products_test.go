@@ -29,8 +29,9 @@ var products = []product{
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
 		quick: "10",
-		full: "126 in the first search, which a bug in the simulated Redis made unknown. " +
-			"Since the fix, only the run without a verdict was repeated, and it passes",
+		full: "126 in the first search, which a bug in the simulated Redis made unknown. Since the fix, two shards " +
+			"found nothing in 168, but had no verdict: each was stopped when it " +
+			"[began again](../explanation/virtual-time.md#copies-of-an-application) after its last planned run",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
