@@ -43,7 +43,7 @@ var products = []product{
 		attempts: "5",
 		obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup; " +
 			"a quick pass that missed the lost commit",
-		quick: "16", full: "70 in the first search, before the quick plans had this fault",
+		quick: "16", full: "13; 70 in the first search, before the quick plans had this fault",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
