@@ -30,8 +30,8 @@ var products = []product{
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
 		quick: "10",
 		full: "126 in the first search, which a bug in the simulated Redis made unknown. Since the fix, two shards " +
-			"found nothing in 168, but had no verdict: each was stopped when it " +
-			"[began again](../explanation/virtual-time.md#copies-of-an-application) after its last planned run",
+			"took 168 and found nothing, but had no verdict: each began again after its last planned run, " +
+			"for an unknown reason, and was stopped",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",

@@ -17,7 +17,7 @@ import (
 
 // program is an executor whose copies differ from fresh starts wherever differs is true.
 type program struct {
-	// notices has what the user was told.
+	// notices has the messages that [Config.Slow] has received.
 	notices []string
 	differs func(Task) bool
 	// fresh has the size of the batch of each fresh run.
@@ -116,7 +116,7 @@ func TestCopiesThatDifferAreGivenUp(t *testing.T) {
 	p := &program{differs: hasFault}
 	r, err := pass(t, p, trace.Service)
 	if len(p.notices) != 1 || !strings.Contains(p.notices[0], "/w1/sigterm/1/0s") {
-		t.Errorf("the user is not told which run makes the search begin again: %q", p.notices)
+		t.Errorf("got the messages %q, want one that names the run which restarts the search", p.notices)
 	}
 	if !errors.Is(err, search.ErrRestart) || !r.uncopied.Workers {
 		t.Errorf("under a fault: %v, %+v", err, r.uncopied)

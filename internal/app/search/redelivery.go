@@ -121,7 +121,7 @@ func (c *calibration) measureRedelivery(
 	p point, r *result, longest time.Duration, waits ...time.Duration,
 ) (delay time.Duration, _ error) {
 	at, fault := p.request().At, p.fault(plan.Crash)
-	hasRival := len(c.Programs) == 0 || len(p.Replicas) == 0 || slices.Contains(p.Replicas, p.program()+".2")
+	hasRival := len(c.Programs) == 0 || slices.Contains(p.Replicas, p.program()+".2")
 	var waited time.Duration
 	for _, wait := range waits {
 		if wait = min(wait, longest-at).Round(time.Second); wait <= waited {
