@@ -17,12 +17,67 @@ type code struct {
 
 func codeOf(e *trace.Event) code { return code{e.Line, e.Site} }
 
+// FirstWorkPerQueue returns the event of [Facts.FirstWorkOf], if any, and then the first work that the program takes
+// from each further queue. Such work is of a new kind, and follows another poll than the work before it.
+func (f *Facts) FirstWorkPerQueue(program string, from time.Duration) []int {
+	first := f.FirstWorkOf(program, from)
+	if first < 0 {
+		return nil
+	}
+	var events []int
+	polls, lastPoll := f.idleRequests(), map[int]code{}
+	queues, kinds := map[code]bool{}, map[trace.Hash]bool{}
+	for i := range f.Events {
+		e := &f.Events[i]
+		if f.ProgramOf(e.Worker) != program {
+			continue
+		}
+		if polls[codeOf(e)] {
+			lastPoll[e.Worker] = codeOf(e)
+		}
+		if i < first || !f.isEffect(i) {
+			continue
+		}
+		queue, hasPolled := lastPoll[e.Worker]
+		isFromNewQueue := hasPolled && !queues[queue] && !kinds[e.Site]
+		if i == first || isFromNewQueue {
+			events = append(events, i)
+		}
+		queues[queue], kinds[e.Site] = true, true
+	}
+	return events
+}
+
+// idleRequests returns the requests that are still made, or still wait for a reply, after the end of the work.
+func (f *Facts) idleRequests() map[code]bool {
+	idle := map[code]bool{}
+	workEnd, isDone := f.EndOfWork()
+	for i := range f.Events {
+		e := &f.Events[i]
+		outlastsWork := e.Answered == 0 || e.End() > workEnd+burstTime
+		if isDone && e.IsRequest() && outlastsWork {
+			idle[codeOf(e)] = true
+		}
+	}
+	return idle
+}
+
+// PreviousWork returns the last work that an event's worker has done before it, or -1.
+func (f *Facts) PreviousWork(event int) int {
+	for i := event - 1; i >= 0; i-- {
+		if f.Events[i].Worker == f.Events[event].Worker && f.isEffect(i) {
+			return i
+		}
+	}
+	return -1
+}
+
 // Redelivery returns how long after the run's fault other workers have taken up work, or 0. calm is the run without
-// that fault, and claim is its request. A rival that works on other jobs proves nothing, so isComplete is true only
-// if no work is missing, or if a rival has later begun a job once more than in the calm run.
-func (f *Facts) Redelivery(calm *Facts, claim int) (delay time.Duration, isComplete bool) {
+// that fault, claim is its request, and work is the site of the work that follows. A rival that works on other jobs
+// proves nothing, so isComplete is true only if no work is missing, or if a rival has later begun a job once more
+// than in the calm run.
+func (f *Facts) Redelivery(calm *Facts, claim int, work trace.Hash) (delay time.Duration, isComplete bool) {
 	claimed, fault := &calm.Events[claim], f.LastFault()
-	work := calm.Events[calm.FirstWorkOf(calm.ProgramOf(claimed.Worker), claimed.At)].Site
 	missing, workEnd := 1, claimed.At
 	if end, isDone := calm.EndOfWork(); isDone {
 		missing = max(calm.countEffects(work, len(calm.Events))-f.countEffects(work, fault.Event), 1)

@@ -123,7 +123,7 @@ func (t tables) opening(listed []plan.Plan, probes phase) []row {
 		{phase: t.saved, skip: p.Accepted != nil, quota: uncounted},
 		{phase: phaseFunc(func() (result, error) { return t.list(listed), nil })},
 		{phase: result{plans: single.quick(single.likely)}, isEarly: true, quota: unshortened},
-		{phase: phaseFunc(p.pausesAcrossRedelivery), skip: p.planner.redelivery == 0, quota: uncounted},
+		{phase: phaseFunc(p.pausesAcrossRedelivery), skip: len(p.planner.redelivered) == 0, quota: uncounted},
 		{phase: t.sweeps},
 		// Costly probes wait for the takeovers, which may show the recovery without a further run. A flag in a row
 		// stays after any crash, which must not hide a broken invariant from a search that ends at its first finding.

@@ -28,9 +28,10 @@ type planner struct {
 	startup time.Duration
 	// programSet is nil unless the application has several programs.
 	programSet *programSet
-	// redelivery is the length of a pause that outlasts a redelivery in one program that never ends, or 0.
-	// redeliveryStop is the length of a run that has room for it.
-	redelivery, redeliveryStop time.Duration
+	// redelivered has the work of one program that never ends, for each queue that was seen to redeliver it.
+	// redeliveryStop is the length of a run that has room for all those redeliveries.
+	redelivered    []redelivered
+	redeliveryStop time.Duration
 }
 
 // recoveryTime is the time that a program needs to recover from any fault.

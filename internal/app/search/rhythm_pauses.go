@@ -44,7 +44,7 @@ func (g *program) pausesAcrossSweep() (result, error) {
 	}
 	var points []point
 	for _, scale := range e.programs {
-		if work, ok := e.firstWork(scale.Program); ok {
+		for _, work := range e.firstWorks(scale.Program) {
 			points = append(points, work.lastUnlocked()...)
 		}
 	}

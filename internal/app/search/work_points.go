@@ -40,28 +40,36 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 		}
 		e.workRuns = append(e.workRuns, run)
 		for _, scale := range e.programs {
-			for _, p := range run.endOfWork(run.FirstWorkOf(scale.Program, e.warmup())) {
-				add(p)
+			for _, work := range run.firstWorks(scale.Program, e.warmup()) {
+				for _, p := range run.endOfWork(work.event) {
+					add(p)
+				}
 			}
 		}
 	}
 	return points
 }
 
-// firstWork returns the first work of a program, in the first run in which it does any.
-func (e *programSet) firstWork(program string) (work point, ok bool) {
+// firstWorks returns the first work that a program takes from each queue, in the first run that has that kind of work.
+func (e *programSet) firstWorks(program string) (works []point) {
 	for _, run := range e.workRuns {
-		if work, ok = run.firstWork(program, e.warmup()); ok {
-			break
+		for _, work := range run.firstWorks(program, e.warmup()) {
+			isSameKind := func(known point) bool { return known.request().Site == work.request().Site }
+			if !slices.ContainsFunc(works, isSameKind) {
+				works = append(works, work)
+			}
 		}
 	}
-	return work, ok
+	return works
 }
 
-// firstWork returns the first work of a program in the point's run, which may be a line of output.
-func (p point) firstWork(program string, from time.Duration) (work point, ok bool) {
-	event := p.FirstWorkOf(program, from)
-	return p.at(event), event >= 0
+// firstWorks returns the first work that a program takes from each queue in the point's run. Work may be a line of
+// output.
+func (p point) firstWorks(program string, from time.Duration) (works []point) {
+	for _, event := range p.FirstWorkPerQueue(program, from) {
+		works = append(works, p.at(event))
+	}
+	return works
 }
 
 // earlierRequests yields the requests that the point's worker has made before it, the latest first.
@@ -91,11 +99,8 @@ func (p point) towardsWork(from time.Duration) point {
 }
 
 // endOfWork returns the points at which a fault may leave some work done, but not recorded: the work itself or else the
-// request that follows it, the next write, and the commit of the work. work is an event, or -1.
+// request that follows it, the next write, and the commit of the work.
 func (p point) endOfWork(work int) (points []point) {
-	if work < 0 {
-		return nil
-	}
 	for i := work; i < len(p.Events); i++ {
 		e := &p.Events[i]
 		if e.Worker != p.Events[work].Worker || !isTurn(e) {

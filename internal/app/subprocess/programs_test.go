@@ -159,6 +159,34 @@ while True:
 	})
 }
 
+// The first job is safe, and leads to a second job in a queue that redelivers it much later.
+func TestEachQueueHasItsRedeliveryMeasured(t *testing.T) {
+	const consumer = `idle = 0
+while True:
+ if call('LPOP', 'jobs'):
+  call('RPUSH', 'mails', 7)
+  print('paid 7')
+ if call('RPOPLPUSH', 'mails', 'taken'):
+  print('mailed 7')
+  call('DEL', 'taken')
+ idle = idle + 1 if call('LINDEX', 'taken', 0) else 0
+ if idle > 30: call('RPOPLPUSH', 'taken', 'mails')
+ time.sleep(5)`
+	const once = `(?:paid|mailed) \d+`
+	want := searchCase{code: judge.ExitViolation, holds: printedTwice("mailed 7")}
+	t.Run("one program", func(t *testing.T) {
+		c := want
+		c.worker, c.once, c.setup, c.stop = consumer, once, "redis-cli rpush jobs 7", 20*time.Second
+		c.run(t)
+	})
+	t.Run("several programs", func(t *testing.T) {
+		programs := named("web", shopServer, "worker", consumer)
+		o := options.Options{Programs: programs, Requests: []string{post}, Once: once, Quick: true}
+		report := searchWithTwoWorkers(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, copies.Config{})
+		want.verify(t, &report)
+	})
+}
+
 // The consumer's requests all seem to be a library's, and only the second request command leads to its work.
 func TestEachRequestCommandGetsFaultsAtTheEndOfItsWork(t *testing.T) {
 	server := handler("if path == '/pay' and call('SADD', 'paid', 7) == '1': call('RPUSH', 'jobs', 7)\nrespond('ok')")
