@@ -81,7 +81,9 @@ func waitCycle(f *facts.Facts, first *facts.Hold, end time.Duration, until strin
 func waitsFor(f *facts.Facts, h *facts.Hold, end time.Duration) (request int, wanted *facts.Hold) {
 	held := end - h.From
 	wasFreeToRun := f.Exit(h.Worker).At >= end && f.DelayOf(h.Worker, trace.AnyEffect, h.From, end) <= held/10
-	if !f.LockOf(h).Released || !wasFreeToRun || !f.IsAcknowledged(h) {
+	lock := f.LockOf(h)
+	isMeantToExpire := !lock.Released || (lock.IsThrottle() && lock.Releases == 0)
+	if isMeantToExpire || !wasFreeToRun || !f.IsAcknowledged(h) {
 		return 0, nil
 	}
 	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At < end; i++ {
