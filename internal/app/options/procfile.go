@@ -36,7 +36,7 @@ func ParseProcfile(text, dir string) (Procfile, error) {
 		switch {
 		case !hasColon || !plan.IsProgramName(name):
 			return Procfile{}, fmt.Errorf("line %d is not of the form NAME: COMMAND, "+
-				"with a name of letters, digits, - and _", i+1)
+				"with a name of letters, digits, - and _, but not w with a number", i+1)
 		case command == "":
 			return Procfile{}, fmt.Errorf("line %d: the program %s has no command", i+1, name)
 		case lineOf[name] != 0:

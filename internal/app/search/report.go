@@ -62,6 +62,9 @@ func (d *driver) cases(suspicions []*finding.Finding) []judge.Case {
 func searchCase(p *program, e *evidence, b *budget, unknown reason) judge.Case {
 	e.coverage.Takeovers = e.takeovers.made
 	e.coverage.Programs = p.Scales().String()
+	if p.Only != nil && p.Only.Programs != nil && p.Scales() != nil {
+		e.coverage.Programs = p.Only.Programs.String()
+	}
 	e.coverage.Locks, e.coverage.OtherKeys = p.learner.DescribeKeys()
 	if n := e.figures[finding.FigureUndone]; n > 0 {
 		e.omit(WorkUndone, text.Count(int(n), "run"))
