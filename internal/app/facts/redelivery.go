@@ -1,6 +1,8 @@
 package facts
 
 import (
+	"fmt"
+	"maps"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -17,60 +19,7 @@ type code struct {
 
 func codeOf(e *trace.Event) code { return code{e.Line, e.Site} }
 
-// FirstWorkPerQueue returns the event of [Facts.FirstWorkOf], if any, and then the first work that the program takes
-// from each further queue. Such work is of a new kind, and follows another poll than the work before it.
-func (f *Facts) FirstWorkPerQueue(program string, from time.Duration) []int {
-	first := f.FirstWorkOf(program, from)
-	if first < 0 {
-		return nil
-	}
-	var events []int
-	polls, lastPoll := f.idleRequests(), map[int]code{}
-	queues, kinds := map[code]bool{}, map[trace.Hash]bool{}
-	for i := range f.Events {
-		e := &f.Events[i]
-		if f.ProgramOf(e.Worker) != program {
-			continue
-		}
-		if polls[codeOf(e)] {
-			lastPoll[e.Worker] = codeOf(e)
-		}
-		if i < first || !f.isEffect(i) {
-			continue
-		}
-		queue, hasPolled := lastPoll[e.Worker]
-		isFromNewQueue := hasPolled && !queues[queue] && !kinds[e.Site]
-		if i == first || isFromNewQueue {
-			events = append(events, i)
-		}
-		queues[queue], kinds[e.Site] = true, true
-	}
-	return events
-}
-
-// idleRequests returns the requests that are still made, or still wait for a reply, after the end of the work.
-func (f *Facts) idleRequests() map[code]bool {
-	idle := map[code]bool{}
-	workEnd, isDone := f.EndOfWork()
-	for i := range f.Events {
-		e := &f.Events[i]
-		outlastsWork := e.Answered == 0 || e.End() > workEnd+burstTime
-		if isDone && e.IsRequest() && outlastsWork {
-			idle[codeOf(e)] = true
-		}
-	}
-	return idle
-}
-
-// PreviousWork returns the last work that an event's worker has done before it, or -1.
-func (f *Facts) PreviousWork(event int) int {
-	for i := event - 1; i >= 0; i-- {
-		if f.Events[i].Worker == f.Events[event].Worker && f.isEffect(i) {
-			return i
-		}
-	}
-	return -1
-}
+func (c code) hash() trace.Hash { return trace.HashOf(fmt.Sprint(c.line, " ", c.site)) }
 
 // Redelivery returns how long after the run's fault other workers have taken up work, or 0. calm is the run without
 // that fault, claim is its request, and work is the site of the work that follows. A rival that works on other jobs
@@ -85,6 +34,9 @@ func (f *Facts) Redelivery(calm *Facts, claim int, work trace.Hash) (delay time.
 	}
 	// A restarted worker repeats the requests of its start, which may have come shortly before the claim.
 	expected := calm.jobRequests(claim, workEnd, fault.Is(trace.Paused))
+	if len(calm.idleReplies()) == 0 { // the calm run has ended before its next poll
+		f.deletePolls(expected)
+	}
 	var repeatedAfter time.Duration
 	for i := range f.Events {
 		e := &f.Events[i]
@@ -111,6 +63,16 @@ func (f *Facts) Redelivery(calm *Facts, claim int, work trace.Hash) (delay time.
 		}
 	}
 	return max(delay, repeatedAfter), repeatedAfter > 0
+}
+
+// deletePolls deletes the counts of the requests that the run repeats more often than a redelivered job would.
+func (f *Facts) deletePolls(counts map[code]int) {
+	const maxRedeliveries = 2
+	made := map[code]int{}
+	for i := range f.Events {
+		made[codeOf(&f.Events[i])]++
+	}
+	maps.DeleteFunc(counts, func(c code, usual int) bool { return made[c] > usual+maxRedeliveries })
 }
 
 // countEffects returns how often the workers do one kind of work before an event.

@@ -48,6 +48,8 @@ type keyUsage struct {
 	several bool
 	// consulted is true if a request may have learned the state of a key, or if two workers have used one key.
 	consulted bool
+	// bypassed is true if a run has got all its work from queues that are also polled without the key.
+	bypassed bool
 }
 
 // isPrivate reports whether each worker has a key of its own that nobody looks at. Such a key keeps nobody out,
@@ -74,6 +76,9 @@ func (l *Learner) count(all *Facts) {
 		if u := l.usage[f.LockAt(i).Pattern]; u != nil && f.Events[i].Write {
 			u.wanted = true
 		}
+	}
+	for pattern, u := range l.usage {
+		u.bypassed = u.bypassed || (l.candidates.Locks[pattern].IsThrottle() && f.queuesBypass(pattern))
 	}
 	l.countChanges(f)
 	l.countConsultations(f)
@@ -233,7 +238,7 @@ func (u *keyUsage) isIdle(workload trace.Workload) bool {
 }
 
 // others returns the keys that are not treated as locks. A key with a weaker role, such as a throttle, is
-// excluded only if the program has a better candidate, so that there is always a lock to test.
+// excluded only if the program has a better candidate, so that there is a lock to test, or if the work bypasses it.
 func (l *Learner) others() map[string]Other {
 	others := map[string]Other{}
 	if len(l.profile.Declared) > 0 {
@@ -253,7 +258,10 @@ func (l *Learner) others() map[string]Other {
 		case RolePayload, RoleStatus:
 			isOther = true
 		}
-		if isOther {
+		switch {
+		case role == RoleThrottle && u.bypassed && u.released == 0: // it only paces the housekeeping of a queue
+			others[pattern] = Other{Role: role}
+		case isOther:
 			others[pattern] = Other{role, u.exclusive}
 		}
 	}

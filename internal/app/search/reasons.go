@@ -170,7 +170,8 @@ var wording = map[judge.Reason]string{
 	LockLeftBehind: "%s can leave %s without a TTL, and no later replica got that lock, so it may stay taken " +
 		"for ever. Give it a TTL, or declare it with --lock-key or --data-key. The run is %s",
 	NoRedelivery: "a redelivery of the work of %s: no other replica took it up within %s of a fault. " +
-		"If the queue should redeliver it, shorten its timeout for the test",
+		"If the queue should redeliver it, shorten its timeout for the test. " +
+		"Some queues look for old jobs only when a new one arrives",
 	UncheckedLease: "the lease of %s, which lasts %s: nobody holds it during the work that the invariant sees. " +
 		"To test it, state an invariant about the work that it guards",
 	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +

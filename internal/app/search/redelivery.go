@@ -79,8 +79,8 @@ func (c *calibration) outlastRedelivery() (r result, _ error) {
 		return r, nil
 	}
 	run := c.planner.firstPoint(c.together[0])
-	for _, work := range run.firstWorks(run.ProgramOf(1), 0) {
-		if err := c.outlastRedeliveryOf(work, &r); err != nil {
+	for _, work := range run.FirstWorkPerQueue(run.ProgramOf(1), 0) {
+		if err := c.outlastRedeliveryOf(run.at(work.Event), &r); err != nil {
 			return r, err
 		}
 	}
@@ -97,7 +97,7 @@ func (c *calibration) outlastRedeliveryOf(work point, r *result) error {
 	longest := longestRun(p.Trace, c.Workers)
 	delay, err := c.measureRedelivery(p, r, longest, n.stop-p.request().At, afterLease(slowestRhythm))
 	usual := work.request().At - p.request().At
-	if err != nil || delay <= usual+finishTime { // the work has not waited for the paused worker
+	if err != nil || delay <= usual+trace.NoticeableDelay { // the work has not waited for the paused worker
 		return err
 	}
 	workEnd, _ := p.EndOfWork()

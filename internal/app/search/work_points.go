@@ -3,6 +3,8 @@ package search
 import (
 	"slices"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // A queue's worker makes the same requests for every poll and for every job. Among several programs, the faults strike
@@ -40,36 +42,35 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 		}
 		e.workRuns = append(e.workRuns, run)
 		for _, scale := range e.programs {
-			for _, work := range run.firstWorks(scale.Program, e.warmup()) {
-				for _, p := range run.endOfWork(work.event) {
-					add(p)
-				}
+			for _, p := range run.endsOfWork(scale.Program, e.warmup()) {
+				add(p)
 			}
 		}
 	}
 	return points
 }
 
-// firstWorks returns the first work that a program takes from each queue, in the first run that has that kind of work.
+// firstWorks returns the first work that a program takes from each queue, in the first run that uses that queue. Work
+// may be a line of output.
 func (e *programSet) firstWorks(program string) (works []point) {
+	seen := map[trace.Hash]bool{}
 	for _, run := range e.workRuns {
-		for _, work := range run.firstWorks(program, e.warmup()) {
-			isSameKind := func(known point) bool { return known.request().Site == work.request().Site }
-			if !slices.ContainsFunc(works, isSameKind) {
-				works = append(works, work)
+		for _, work := range run.FirstWorkPerQueue(program, e.warmup()) {
+			if !seen[work.Queue] {
+				seen[work.Queue] = true
+				works = append(works, run.at(work.Event))
 			}
 		}
 	}
 	return works
 }
 
-// firstWorks returns the first work that a program takes from each queue in the point's run. Work may be a line of
-// output.
-func (p point) firstWorks(program string, from time.Duration) (works []point) {
-	for _, event := range p.FirstWorkPerQueue(program, from) {
-		works = append(works, p.at(event))
+// endsOfWork returns the points of [point.endOfWork] for each queue of a program in the point's run.
+func (p point) endsOfWork(program string, from time.Duration) (points []point) {
+	for _, work := range p.FirstWorkPerQueue(program, from) {
+		points = append(points, p.endOfWork(work.Event)...)
 	}
-	return works
+	return points
 }
 
 // earlierRequests yields the requests that the point's worker has made before it, the latest first.

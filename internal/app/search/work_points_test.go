@@ -9,10 +9,8 @@ import (
 
 func TestEndOfWork(t *testing.T) {
 	showEnds := func(f *facts.Facts) (lines []string) {
-		for _, work := range f.FirstWorkPerQueue(f.ProgramOf(1), 0) {
-			for _, p := range (point{Facts: f}).endOfWork(work) {
-				lines = append(lines, textcase.Event(f, p.event))
-			}
+		for _, p := range (point{Facts: f}).endsOfWork(f.ProgramOf(1), 0) {
+			lines = append(lines, textcase.Event(f, p.event))
 		}
 		return lines
 	}

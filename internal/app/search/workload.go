@@ -294,6 +294,10 @@ func (w endless) arrivals(alone *facts.Facts) (all [][]time.Duration) {
 // staggered start, in which the workers have other roles and timers.
 func (w endless) faultPoints(c *calmRuns) []point {
 	all := w.pointsOf(c.together[0])
+	if len(all) == 0 { // all requests seem to be a library's, but a fault may still repeat the work
+		run := w.firstPoint(c.together[0])
+		all = run.endsOfWork(run.ProgramOf(1), 0)
+	}
 	if len(c.together) == 1 {
 		return all
 	}

@@ -5,6 +5,8 @@ package subprocess
 import (
 	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -127,6 +129,8 @@ func TestSearchOfSeveralPrograms(t *testing.T) {
 // Only the memory of the consumers knows how long a job has been taken, so no lease can be recognized.
 func TestOneProgramRunsUntilItsRedelivery(t *testing.T) {
 	const setup, stop = "redis-cli rpush jobs 7", 20 * time.Second
+	const checksThenMarks = "if not call('GET', 'done'): call('SET', 'done', 1); print('did job 7')"
+	const marksUnderLock = "if acquire(): call('SADD', 'done', 7) == '1' and print('did job 7'); release()"
 	consumer := func(work string) string {
 		return `idle = 0
 while True:
@@ -146,8 +150,21 @@ while True:
 			worker: consumer("call('SADD', 'done', 7)"), check: `test "$(redis-cli scard done)" = 1`,
 			notOmits: search.NoRedelivery,
 		},
+		"the run ends before the second poll": {
+			worker: consumer(checksThenMarks), once: `did job \d+`, stop: 3 * time.Second,
+			code: judge.ExitViolation, holds: printedTwice("did job 7"),
+		},
+		"the job returns within seconds": {
+			worker: strings.NewReplacer("18", "3", "sleep(5)", "sleep(1)").Replace(consumer(checksThenMarks)),
+			once:   `did job \d+`, code: judge.ExitViolation, holds: printedTwice("did job 7"),
+		},
+		"all requests seem to be a library's": {
+			worker: consumer("call('GET', 'address'); call('LLEN', 'jobs'); call('INCR', 'tries'); print('did job 7')"),
+			once:   `did job \d+`, code: judge.ExitViolation, holds: printedTwice("did job 7"),
+		},
+		"the workers meet only through the redelivery": {worker: consumer(marksUnderLock), once: `did job \d+`},
 	} {
-		c.setup, c.stop = setup, stop
+		c.setup, c.stop = setup, cmp.Or(c.stop, stop)
 		t.Run(name, c.run)
 	}
 	t.Run("the program has a name", func(t *testing.T) {
@@ -165,15 +182,15 @@ func TestEachQueueHasItsRedeliveryMeasured(t *testing.T) {
 while True:
  if call('LPOP', 'jobs'):
   call('RPUSH', 'mails', 7)
-  print('paid 7')
+  print('did job 7')
  if call('RPOPLPUSH', 'mails', 'taken'):
-  print('mailed 7')
+  print('did job 8')
   call('DEL', 'taken')
  idle = idle + 1 if call('LINDEX', 'taken', 0) else 0
  if idle > 30: call('RPOPLPUSH', 'taken', 'mails')
  time.sleep(5)`
-	const once = `(?:paid|mailed) \d+`
-	want := searchCase{code: judge.ExitViolation, holds: printedTwice("mailed 7")}
+	const once = `did job \d+`
+	want := searchCase{code: judge.ExitViolation, holds: printedTwice("did job 8")}
 	t.Run("one program", func(t *testing.T) {
 		c := want
 		c.worker, c.once, c.setup, c.stop = consumer, once, "redis-cli rpush jobs 7", 20*time.Second
@@ -319,5 +336,30 @@ time.sleep(999)`
 		if recorded := run(t, a, "0s,0s/1m", runner.Setting{Seed: 1}); len(recorded.Refusals) > 0 {
 			t.Fatalf("got the refusals %v", recorded.Refusals)
 		}
+	}
+}
+
+func TestAReplayStatesTheReplicasOfItsPlan(t *testing.T) {
+	only, err := plan.Parse("0s/1m/web=1,worker=3/worker.3/crash/1/0s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := options.Options{Programs: named("web", shopServer, "worker", checksLate), Requests: []string{post}}
+	s := search.Search{Options: o, Commands: 1, Only: &only}
+	report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
+	if got := report.Cases[0].Coverage.Programs; got != "web=1,worker=3" {
+		t.Errorf("the report states the replicas %s", got)
+	}
+}
+
+// After kill -9, a worker process may still be starting when the cleaner removes the scratch directory.
+func TestARemovedScratchDirectoryIsNotCreatedAgain(t *testing.T) {
+	o := NewOptions(options.Options{Command: script("pass")})
+	o.Scratch = filepath.Join(t.TempDir(), "removed")
+	var b Builder
+	defer b.Close()
+	_, err := b.build(t.Context(), o)
+	if _, missing := os.Stat(o.Scratch); err == nil || missing == nil {
+		t.Errorf("got the error %v, and for the directory %v; want both", err, missing)
 	}
 }
