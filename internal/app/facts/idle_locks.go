@@ -68,6 +68,18 @@ func (f *Facts) endDroppedHolds(holds []*Hold) {
 	}
 }
 
+// Disconnection returns the request during a hold at which a fault has broken the connection of its lock in a
+// database, or -1.
+func (f *Facts) Disconnection(h *Hold) int {
+	for _, fault := range f.Faults {
+		breaksConnection := h.Store == DatabaseLock && fault.Is(trace.LostRequest|trace.LostReply)
+		if breaksConnection && f.IsDuring(h, fault.Event) && f.sharesConnection(h.Acquire, fault.Event) {
+			return fault.Event
+		}
+	}
+	return -1
+}
+
 // WorkAfterDrop returns the first checked work of a holder whose connection was dropped, once another worker has
 // acquired the lock. It returns -1 if there is none.
 func (f *Facts) WorkAfterDrop(h *Hold) int {

@@ -61,6 +61,9 @@ func (r Run) holdSpans() (spans []view.Span) {
 	for _, h := range r.Holds {
 		who := r.Who(h.Acquire)
 		from, to := r.rowTime(h.Acquire, h.From), r.rowTime(h.End, h.To)
+		if lost := r.Disconnection(h); lost >= 0 {
+			to = r.Events[lost].At
+		}
 		// The worker may have sent its request just before the previous hold ended.
 		if before := previous[h.Key]; before != nil && before.To <= h.From {
 			from = max(from, r.rowTime(before.End, before.To))

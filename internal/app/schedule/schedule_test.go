@@ -57,6 +57,23 @@ func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
 	}
 }
 
+func TestTheBarOfADatabaseLockEndsWithItsConnection(t *testing.T) {
+	request := func(at time.Duration, connection int) trace.Event {
+		e := trace.Event{At: at, Caller: w1, Kind: trace.Postgres}
+		e.Connection = connection
+		return e
+	}
+	for lost, want := range map[int]time.Duration{1: trace.Forever, 2: 30} {
+		recorded := &trace.Trace{Events: []trace.Event{request(10, 1), request(20, 2), request(30, 1)}}
+		recorded.Faults = []trace.Fault{{Effect: trace.LostRequest, Worker: 1, Event: lost}}
+		hold := &facts.Hold{Store: facts.DatabaseLock, Worker: 1, End: -1, From: 12, To: trace.Forever}
+		run := Run{Facts: &facts.Facts{Trace: recorded, Holds: []*facts.Hold{hold}}}
+		if got := run.holdSpans(); len(got) != 1 || got[0].To != int64(want) {
+			t.Errorf("if request %d is lost: got %v, want a bar until %d", lost, got, want)
+		}
+	}
+}
+
 func TestScheduleHasNoAccessLog(t *testing.T) {
 	for outcome, isShown := range map[trace.Outcome]bool{trace.AccessLog: false, 0: true} {
 		recorded := &trace.Trace{Exits: []trace.Exit{{}}, Events: []trace.Event{
