@@ -29,9 +29,8 @@ var products = []product{
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
 		quick: "10",
-		full: "126 in the first search, which a bug in the simulated Redis made unknown. Since the fix, two shards " +
-			"took 168 and found nothing, but had no verdict: each began again after its last planned run, " +
-			"for an unknown reason, and was stopped",
+		full: "116, in three shards. The first search was unknown because of a bug in the simulated Redis. " +
+			"The second began again after its last planned run, for an unknown reason",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
@@ -59,7 +58,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
 		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
-		quick: "7.8", full: "7.5",
+		quick: "9.6", full: "7.5",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
@@ -67,6 +66,6 @@ var products = []product{
 		judgment: "Nothing locks the stock between its check and the order, as " +
 			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
 		attempts: "3", obstacles: "errors in the test's settings and request; a message that was cut short",
-		quick: "0.9", full: "1.0",
+		quick: "1.0", full: "1.0",
 	},
 }
