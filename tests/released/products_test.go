@@ -58,7 +58,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
 		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
-		quick: "9.6", full: "7.5",
+		quick: "7.3", full: "7.5",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
