@@ -98,9 +98,8 @@ func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.
 		if sample == nil {
 			continue
 		}
-		isStruck := func(worker int) bool { return worker == sample.Last().Worker }
-		verified := slices.DeleteFunc(r.verifiedReplicas(), isStruck)
-		if err := r.verify(ctx, &comparison{runner: r, profile: p, plan: *sample, verified: verified}); err != nil {
+		c := &comparison{runner: r, profile: p, plan: *sample, verified: r.remainingCopies(*sample)}
+		if err := r.verify(ctx, c); err != nil {
 			return err
 		}
 	}
@@ -117,6 +116,19 @@ func (r *Runner) verifiedReplicas() (workers []int) {
 		workers = append(workers, i+1)
 	}
 	return workers
+}
+
+// remainingCopies returns the workers that stay copies when a plan with a fault is compared: the verified replicas
+// that get no fault, and all restarts, which are copied in the same way as a first start.
+func (r *Runner) remainingCopies(sample plan.Plan) []int {
+	workers := r.verifiedReplicas()
+	if len(workers) == 0 {
+		return nil
+	}
+	for restart := len(sample.Programs.Replicas()) + 1; restart <= plan.MaxWorkers; restart++ {
+		workers = append(workers, restart)
+	}
+	return slices.DeleteFunc(workers, func(worker int) bool { return worker == sample.Last().Worker })
 }
 
 // sample returns the plan to compare, or nil. It prefers a fault at a replica that has to start afresh anyway.

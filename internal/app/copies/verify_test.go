@@ -100,6 +100,9 @@ func TestTheLastComparisonStartsOnlyNewAndStruckReplicas(t *testing.T) {
 		if err != nil || !slices.Equal(started, want) {
 			t.Errorf("%v: %v; the replicas %v start afresh, want %v", victims, err, started, want)
 		}
+		if restart := p.last.Plan.Workers() + 1; !p.last.Setting.MayCopy(restart) {
+			t.Errorf("%v: the restart starts afresh", victims)
+		}
 	}
 }
 

@@ -121,11 +121,13 @@ func (a *App) prepare(p plan.Plan, s *Setting) {
 	if origin, ok := s.checkOrigin(); ok && a.Check != nil {
 		a.Check.Prepare(0, origin, s)
 	}
+	if p.Programs != nil { // their probes are restarts, whose originals start during the run
+		probes = nil
+	}
 	for i, start := range slices.Concat(p.Starts, probes) {
 		origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond))
 		if ok && a.Worker != nil && start != plan.Never {
 			a.Worker.Prepare(i+1, origin, s)
 		}
 	}
-	a.prepareRestart(p, s)
 }

@@ -116,19 +116,6 @@ func withWorkerStarts(p plan.Plan, jobs []string) plan.Plan {
 	return p
 }
 
-// prepareRestart lets the actor start an original for the restart of a replica that the plan may end.
-func (a *App) prepareRestart(p plan.Plan, s *Setting) {
-	i := slices.IndexFunc(p.Faults, func(f plan.Fault) bool { return f.Kind.HitsWorker() && !f.Kind.Delays() })
-	if p.Programs == nil || i < 0 || p.Faults[i].Worker > len(p.Starts) {
-		return
-	}
-	worker := len(p.Starts) + 1
-	if origin, ok := s.workerOrigin(worker, s.Shift+restartInterval); ok {
-		s.replicas.assign(worker, s.Replica(p.Faults[i].Worker))
-		a.Worker.Prepare(worker, origin, s)
-	}
-}
-
 // noteReplica adds a new worker's name to the trace. The caller holds the mutex.
 func (r *run) noteReplica(worker int) {
 	replica := r.setting.Replica(worker)

@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/system/outside"
 )
 
 // group is the actor of all workers. It passes each worker to the actor of its replica.
@@ -17,6 +18,7 @@ type group struct {
 	// programs has the commands by their names. A single command has no name, and serves for any.
 	programs map[string]options.Program
 	hooks    *Hooks
+	outside  *outside.Caller
 	// hasRequests is true if the application has request commands.
 	hasRequests bool
 
@@ -27,7 +29,7 @@ type group struct {
 }
 
 func newGroup(o Options, hooks *Hooks) *group {
-	g := &group{programs: o.Programs, hooks: hooks, hasRequests: len(o.Requests) > 0}
+	g := &group{programs: o.Programs, hooks: hooks, outside: outside.NewCaller(), hasRequests: len(o.Requests) > 0}
 	if len(o.Programs) == 0 {
 		g.programs = map[string]options.Program{"": {Command: o.Command}}
 	}
@@ -56,7 +58,7 @@ func (g *group) newActor(name string, s *runner.Setting) program {
 		described = g.programs[""]
 	}
 	p := New(described.Command, g.hooks)
-	p.dir, p.hasTempDir = described.Directory, name != ""
+	p.dir, p.hasTempDir, p.outside = described.Directory, name != "", g.outside
 	if name != "" && userPort() == 0 && !s.Workload.Serves() {
 		p.env = append(p.env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
 	}
@@ -102,6 +104,7 @@ func (g *group) Start(c *runner.Client) runner.Instance {
 
 // Close ends the originals.
 func (g *group) Close() {
+	g.outside.Close()
 	for _, a := range g.actors {
 		a.Close()
 	}

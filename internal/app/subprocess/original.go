@@ -14,11 +14,11 @@ import (
 )
 
 // slot is the place of an original. A worker has two, which bounds the memory: one for the usual
-// origin, and one for the latest other. A restart may have up to [maxLaterRestarts] more.
+// origin, and one for the latest other. The restarts of a replica have one for each worker number and time.
 type slot struct {
 	worker int
 	usual  bool
-	// delay is that of a later restart's origin, or else 0.
+	// delay is the origin's for a restart, and otherwise 0.
 	delay time.Duration
 }
 
@@ -26,9 +26,8 @@ func slotOf(worker int, origin runner.Origin) slot {
 	return slot{worker: worker, usual: origin.IsUsual()}
 }
 
-// maxLaterRestarts bounds the originals for a replica's restarts after the earliest. A plan does not show when its
-// replica will exit, so such an original is started once a run has lacked it.
-const maxLaterRestarts = 2
+// maxRestartOriginals bounds the originals for the restarts of one replica.
+const maxRestartOriginals = 4
 
 // original is a program that is suspended, with what it has done so far.
 type original struct {
@@ -71,24 +70,42 @@ func (p *Program) Close() {
 		o.close()
 	}
 	clear(p.originals)
+	p.restarts = nil
 }
 
 // Prepare implements [runner.Actor].
 func (p *Program) Prepare(worker int, origin runner.Origin, s *runner.Setting) {
-	if began, now := s.FirstStart(), p.conditionsOf(s); now != p.conditions || !began.Equal(p.began) {
-		p.Close()
-		p.conditions, p.began = now, began
-	}
+	p.closeOutdated(s)
 	// The setup may delete or create data files in ways that no copy would repeat.
 	if worker == 0 && !p.hooks.logs.areLogs(s.Files) {
 		return
 	}
 	p.fill(slotOf(worker, origin), origin, s)
-	for _, later := range p.laterRestarts {
-		if later.worker == worker {
-			p.fill(later, runner.Origin{Delay: later.delay}, s)
-		}
+}
+
+// closeOutdated ends the originals if they were started in other conditions.
+func (p *Program) closeOutdated(s *runner.Setting) {
+	if began, now := s.FirstStart(), p.conditionsOf(s); now != p.conditions || !began.Equal(p.began) {
+		p.Close()
+		p.conditions, p.began = now, began
 	}
+}
+
+// prepareRestart starts the original for a restart, unless there is one, and returns its slot. A plan does not show
+// which replica will exit and when, so this happens during the run. The least recently used original makes room.
+func (p *Program) prepareRestart(worker int, origin runner.Origin, s *runner.Setting) slot {
+	place := slot{worker: worker, delay: origin.Delay}
+	p.outside.Call(func() {
+		p.closeOutdated(s)
+		p.restarts = append(slices.DeleteFunc(p.restarts, func(other slot) bool { return other == place }), place)
+		if oldest := p.restarts[0]; len(p.restarts) > maxRestartOriginals {
+			p.originals[oldest].close()
+			delete(p.originals, oldest)
+			p.restarts = p.restarts[1:]
+		}
+		p.fill(place, origin, s)
+	})
+	return place
 }
 
 // fill starts an original for a slot, unless that has a usable one.
@@ -135,10 +152,11 @@ func (o *original) isWorthCopying(c *runner.Client) bool {
 // originalFor returns the original of an actor that starts at begin, or nil.
 func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 	origin, ok := c.Origin(begin.Add(c.ClockOffset()))
-	o := p.originals[slotOf(c.Worker, origin)]
-	if ok && c.IsRestart() && o != nil && o.origin != origin {
-		o = p.laterRestart(slot{worker: c.Worker, delay: origin.Delay})
+	place := slotOf(c.Worker, origin)
+	if ok && c.IsRestart() {
+		place = p.prepareRestart(c.Worker, origin, c.Setting)
 	}
+	o := p.originals[place]
 	if !ok || o == nil || o.origin != origin || p.conditions.revision != p.hooks.logs.currentRevision() {
 		return nil
 	}
@@ -155,14 +173,6 @@ func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 		return nil
 	}
 	return o
-}
-
-// laterRestart returns the original in a slot for a later restart. If that is nil, the next runs may get one.
-func (p *Program) laterRestart(place slot) *original {
-	if len(p.laterRestarts) < maxLaterRestarts && !slices.Contains(p.laterRestarts, place) {
-		p.laterRestarts = append(p.laterRestarts, place)
-	}
-	return p.originals[place]
 }
 
 // startupLimit is the virtual time in which a program must reach the point of its copy.

@@ -3,6 +3,7 @@
 package subprocess
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/copies"
@@ -37,7 +38,7 @@ func TestAServiceThatOpensAPoolAndThenLoadsItsCodeStartsThreeTimes(t *testing.T)
 	wantPassWithFewStarts(t, build(t, o), search.Search{Commands: 1}, loads, 3)
 }
 
-// The restarts after a fault are a part of their runs, and do not count. They come ten seconds later at the earliest.
+// The restarts after a fault, which come after ten seconds at the earliest, are counted by the next test.
 func TestReplicasOfSeveralProgramsStartThreeTimes(t *testing.T) {
 	loads := newCounter(t)
 	count := "if time.time() % 3600 < 9:\n " + loads.python()
@@ -46,15 +47,30 @@ func TestReplicasOfSeveralProgramsStartThreeTimes(t *testing.T) {
 	wantPassWithFewStarts(t, build(t, NewOptions(o)), search.Search{Options: o, Commands: 1}, loads, 3)
 }
 
-func TestALaterRestartGetsAnOriginal(t *testing.T) {
-	starts := newCounter(t)
-	worker := "if time.time() % 3600 > 19:\n " + starts.python() + "while True:\n call('INCR', 'n')\n time.sleep(6)"
-	a := build(t, NewOptions(options.Options{Programs: named("worker", worker, "clock", sweeper)}))
-	const early, late = "0s/1m/worker=1,clock=1/worker.1/crash/1/0s", "0s/1m/worker=1,clock=1/worker.1/crash/3/0s"
-	setting := runner.Setting{Seed: 1, Uncopied: runner.Uncopied{LateWorkers: true}}
-	setting.Workload = trace.Mixed
-	if n := wantSameAsFreshIn(t, setting, a, starts, late, early, late, early, late, late); n != 2 {
-		t.Errorf("%d starts, want one in the first run, and one of the original", n)
+func TestARestartStartsOnceForEachTime(t *testing.T) {
+	// The worker sends a request every ten seconds, so each of these crashes leads to a restart at another time.
+	crashAt := func(request int) string { return fmt.Sprintf("0s/70s/worker=1,clock=1/worker.1/crash/%d/0s", request) }
+	twice := crashAt(1) + "/w3/crash/1/0s"
+	for name, c := range map[string]struct {
+		plans    []string
+		restarts int
+	}{
+		"two times":      {[]string{crashAt(1), crashAt(3), crashAt(1), crashAt(3)}, 2},
+		"a second crash": {[]string{twice, twice, twice}, 2},
+		"the least recently used original makes room": {
+			[]string{crashAt(1), crashAt(2), crashAt(3), crashAt(4), crashAt(1), crashAt(5), crashAt(1), crashAt(2)}, 6,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			starts := newCounter(t)
+			worker := starts.python() + "while True:\n call('SET', 'at', time.time())\n time.sleep(10)"
+			a := build(t, NewOptions(options.Options{Programs: named("worker", worker, "clock", sweeper)}))
+			setting := runner.Setting{Seed: 1, Uncopied: runner.Uncopied{LateWorkers: true}}
+			setting.Workload = trace.Mixed
+			if n := wantSameAsFreshIn(t, setting, a, starts, c.plans...) - 1; n != c.restarts {
+				t.Errorf("%d starts after the first, want %d", n, c.restarts)
+			}
+		})
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/system/outside"
 )
 
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
@@ -33,8 +34,9 @@ type Program struct {
 	// hasTempDir is false for a single command that gets no requests: its workers share the machine's directory.
 	hasTempDir bool
 	originals  map[slot]*original
-	// laterRestarts are the further slots that runs have asked for.
-	laterRestarts []slot
+	// restarts are the slots of the restarts, the least recently used first. outside starts their originals.
+	restarts []slot
+	outside  *outside.Caller
 	// The originals were started in these conditions, and for this time.
 	conditions conditions
 	began      time.Time
