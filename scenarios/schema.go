@@ -78,6 +78,8 @@ func describeRefusal(refusal jsonschema.ErrorKind) string {
 		return outOfRange("at most", k.Want, k.Got)
 	case *kind.ExclusiveMinimum:
 		return outOfRange("greater than", k.Want, k.Got)
+	case *kind.MinProperties:
+		return fmt.Sprintf("the map needs %d or more entries", k.Want)
 	case *kind.MinItems:
 		return fmt.Sprintf("the list needs %d or more items", k.Want)
 	}

@@ -104,6 +104,9 @@ func writeResent(f *facts.Facts) *Evidence {
 		if e.Worker != lost.Worker || !e.Write || isBackground {
 			continue
 		}
+		if lost.Kind.IsCall() && releasesBetween(f, fault.Event, i) { // this is new work, and no retry of the call
+			break
+		}
 		if e.Equals(lost) && repeatsTransaction(f, fault.Event, i) {
 			if e.Got(trace.Failed | trace.Unchanged) {
 				return at(i, "w%d sent this write twice, and the database refused the second.", e.Worker)
@@ -117,6 +120,12 @@ func writeResent(f *facts.Facts) *Evidence {
 		}
 	}
 	return nil
+}
+
+// releasesBetween reports whether a worker releases a lock that it has at one event before a later event.
+func releasesBetween(f *facts.Facts, first, second int) bool {
+	isReleased := func(h *facts.Hold) bool { return h.Ending == facts.Released && h.End < second }
+	return slices.ContainsFunc(f.HeldAt(first), isReleased)
 }
 
 // repeatsTransaction reports whether two equal requests commit a common write, if they commit any. All commits look

@@ -54,6 +54,8 @@ type Runner struct {
 	}
 	// isCalibrated is true once [Runner.Calibrate] has begun, and hasCopied after the first run with a copy.
 	isCalibrated, hasCopied bool
+	// isDeployment is true once the workers are the replicas of programs.
+	isDeployment bool
 	// reportedSlowStart is true once the slow start of a worker has been reported.
 	reportedSlowStart bool
 }
@@ -89,6 +91,9 @@ func New(executor Executor, c Config) *Runner {
 
 // Run implements [search.Runner].
 func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
+	if becomesDeployment := b.Profile.Workload.IsMixed() && !r.isDeployment; becomesDeployment {
+		r.beginDeployment()
+	}
 	batch := Batch{Profile: b.Profile, Deadline: b.Deadline, Done: b.Done}
 	for _, j := range b.Jobs {
 		task := r.task(j, r.uncopied)
@@ -110,6 +115,12 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 		}
 	}
 	return traces
+}
+
+// beginDeployment forgets the runs of a single command, which vouch for no run of replicas.
+func (r *Runner) beginDeployment() {
+	r.isDeployment, r.isCalibrated = true, false
+	r.stale, r.fastForward = staleRuns{}, fastForward{disabled: r.fastForward.disabled}
 }
 
 // task returns the task for a job, given what may not be copied. A fresh run uses the user's own databases.

@@ -126,8 +126,8 @@ func (p Program) check(name string) error {
 	const maxName = 40 // it is a part of a host name
 	switch {
 	case !plan.IsProgramName(name) || len(name) > maxName:
-		return fmt.Errorf("%q is no name for a program: use up to %d letters, digits, - and _, "+
-			"but not w with a number", name, maxName)
+		return fmt.Errorf("%q is no name for a program: use up to %d ASCII letters, digits, - and _, "+
+			"with a letter or digit first, but not w with a number", name, maxName)
 	case len(p.Command) == 0 || strings.TrimSpace(p.Command[len(p.Command)-1]+p.Command[0]) == "":
 		return fmt.Errorf("the program %s has no command", name)
 	case p.replicas(name) < 0:

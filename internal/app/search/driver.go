@@ -37,6 +37,7 @@ type driver struct {
 }
 
 func newDriver(ctx context.Context, s Search, runner Runner) *driver {
+	s.Saved = s.ownSavedPlans()
 	p := newProgram(s)
 	b := &budget{ctx: ctx, deadline: s.Deadline, onRun: s.Ran, onPlanned: s.Planned}
 	found, e := newFindings(s, p.learner), newEvidence(p.Workers, s.Deployment)
@@ -54,8 +55,11 @@ func (d *driver) explore() error {
 	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
 		return err
 	}
-	if d.program.suspects {
+	switch {
+	case d.program.suspects:
 		return d.run(d.suspicionPhases())
+	case d.program.isSupervised:
+		return d.run(d.restartPhases())
 	}
 	return d.run(d.forPrograms(d.phases()))
 }

@@ -274,7 +274,7 @@ func (d *driver) forPrograms(table []row) []row {
 		}
 		return false
 	})
-	table = slices.Insert(table, 0, row{phase: leftLocks{p, d.evidence}})
+	table = slices.Insert(table, 0, row{phase: leftLocks{p, d.evidence}}, row{phase: failingRestarts{d.evidence}})
 	later := slices.IndexFunc(table, func(r row) bool {
 		_, followsLikelyFaults := r.phase.(*timeoutPauses)
 		return followsLikelyFaults
@@ -285,7 +285,7 @@ func (d *driver) forPrograms(table []row) []row {
 	across := &rhythmPauses{program: p, phase: phaseFunc(p.pausesAcrossSweep)}
 	during := &rhythmPauses{program: p, phase: sweepDuringHold{p, d}}
 	table = slices.Insert(table, later, row{phase: phaseFunc(across.rest)}, row{phase: phaseFunc(during.rest)})
-	return slices.Insert(table, 1, row{phase: across, quota: uncounted}, row{phase: during, quota: uncounted})
+	return slices.Insert(table, 2, row{phase: across, quota: uncounted}, row{phase: during, quota: uncounted})
 }
 
 // leftLocks is the phase that watches for a lock which a fault leaves without a TTL. A probe that gets no work never

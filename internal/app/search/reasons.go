@@ -89,6 +89,8 @@ const (
 	RecoveryUnjudged    judge.Reason = "recovery-unjudged"
 	SideConnection      judge.Reason = "side-connection"
 	NoRedelivery        judge.Reason = "no-redelivery"
+	NoRestart           judge.Reason = "no-restart"
+	RestartFails        judge.Reason = "restart-fails"
 	ProbesOfPrograms    judge.Reason = judge.ProbesOfPrograms
 	UncheckedLease      judge.Reason = "unchecked-lease"
 	DefaultAnswers      judge.Reason = "default-answers"
@@ -164,7 +166,7 @@ var wording = map[judge.Reason]string{
 	SilentScheduler: "the scheduler %[1]s has not done anything twice in %[2]s, so no run is known to outlast its " +
 		"next round. Shorten its schedule for the test, set a longer --for, or leave it out with --scale %[1]s=0",
 	SlowRedelivery: "the work of a failed replica of %s is taken up only %s later, which is too long for every run. " +
-		"Shorten the queue's visibility timeout or the sweeper's delay for the test",
+		"For the test, shorten the queue's visibility timeout, and let it look for abandoned jobs more often",
 	NoRoomForTakeover: "a takeover may need %s, and a run can last only %s: a longer one is too large, " +
 		"or fails without a fault. " + extensionAdvice,
 	LockLeftBehind: "%s can leave %s without a TTL, and no later replica got that lock, so it may stay taken " +
@@ -174,6 +176,8 @@ var wording = map[judge.Reason]string{
 		"Some queues look for old jobs only when a new one arrives",
 	UncheckedLease: "the lease of %s, which lasts %s: nobody holds it during the work that the invariant sees. " +
 		"To test it, state an invariant about the work that it guards",
+	NoRestart:    "the restart of a crashed replica: %s",
+	RestartFails: "what %s does after a crash: when it starts again, it fails%s",
 	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
 		"holder: only the search of a single program has them",
 

@@ -24,12 +24,12 @@ func numberedPrograms(n int) (programs plan.Programs) {
 	return programs
 }
 
-// programs returns the programs that run together, or nil if there is only one.
+// programs returns the programs that run together, or nil if the search is that of a single command.
 func (s Search) programs() plan.Programs {
 	switch named := s.Scales(); {
-	case len(named) > 1:
+	case len(named) > 1, s.isSupervised:
 		return named
-	case named == nil && s.Only != nil:
+	case s.Only != nil:
 		return s.Only.Programs
 	case s.hasRoles:
 		return numberedPrograms(s.Workers)

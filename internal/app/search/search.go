@@ -55,6 +55,8 @@ type Search struct {
 
 	// hasRoles is true once the workers of one command have turned out to be different programs.
 	hasRoles bool
+	// isSupervised is true in the search for the restarts of a single named program.
+	isSupervised bool
 	// model is the invariant of [options.Options.Serial], once the serial runs have been made. suspects is true if the
 	// user has not asked for it.
 	model    *serial.Model
@@ -89,6 +91,7 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 		if !d.found.hasFailed() {
 			suspicions = append(suspicions, s.excused...)
 		}
+		d.searchRestarts(ctx, learned, runner)
 		cases := d.cases(suspicions)
 		return slices.Concat(d.found.list, suspicions), cases
 	}

@@ -112,7 +112,11 @@ func declareWorkload(s Search, profile *facts.Profile) (workers int) {
 		profile.Workload, profile.Commands, profile.Silence = trace.Service, s.Commands, s.For
 	}
 	if s.programs() != nil { // the workers are then the arrivals
-		profile.Workload, s.Workers = trace.Mixed, options.DefaultWorkers
+		arrivals := options.DefaultWorkers
+		if len(s.Scales()) == 1 { // its invariant may allow for no more than one to each replica
+			arrivals = min(arrivals, s.Workers)
+		}
+		profile.Workload, s.Workers = trace.Mixed, arrivals
 	}
 	if s.Commands > 1 { // two workers must also run the same command
 		return min(max(s.Workers, s.Commands+1), plan.MaxWorkers)
