@@ -10,7 +10,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
-	"github.com/holdfast-io/holdfast/internal/system/outside"
 )
 
 // group is the actor of all workers. It passes each worker to the actor of its replica.
@@ -18,7 +17,7 @@ type group struct {
 	// programs has the commands by their names. A single command has no name, and serves for any.
 	programs map[string]options.Program
 	hooks    *Hooks
-	outside  *outside.Caller
+	outside  outside
 	// hasRequests is true if the application has request commands.
 	hasRequests bool
 
@@ -29,7 +28,7 @@ type group struct {
 }
 
 func newGroup(o Options, hooks *Hooks) *group {
-	g := &group{programs: o.Programs, hooks: hooks, outside: outside.NewCaller(), hasRequests: len(o.Requests) > 0}
+	g := &group{programs: o.Programs, hooks: hooks, outside: newOutside(), hasRequests: len(o.Requests) > 0}
 	if len(o.Programs) == 0 {
 		g.programs = map[string]options.Program{"": {Command: o.Command}}
 	}
@@ -104,7 +103,7 @@ func (g *group) Start(c *runner.Client) runner.Instance {
 
 // Close ends the originals.
 func (g *group) Close() {
-	g.outside.Close()
+	g.outside.close()
 	for _, a := range g.actors {
 		a.Close()
 	}

@@ -95,7 +95,7 @@ func (p *Program) closeOutdated(s *runner.Setting) {
 // which replica will exit and when, so this happens during the run. The least recently used original makes room.
 func (p *Program) prepareRestart(worker int, origin runner.Origin, s *runner.Setting) slot {
 	place := slot{worker: worker, delay: origin.Delay}
-	p.outside.Call(func() {
+	p.outside.call(func() {
 		p.closeOutdated(s)
 		p.restarts = append(slices.DeleteFunc(p.restarts, func(other slot) bool { return other == place }), place)
 		if oldest := p.restarts[0]; len(p.restarts) > maxRestartOriginals {

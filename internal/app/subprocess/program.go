@@ -19,7 +19,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
-	"github.com/holdfast-io/holdfast/internal/system/outside"
 )
 
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
@@ -36,7 +35,7 @@ type Program struct {
 	originals  map[slot]*original
 	// restarts are the slots of the restarts, the least recently used first. outside starts their originals.
 	restarts []slot
-	outside  *outside.Caller
+	outside  outside
 	// The originals were started in these conditions, and for this time.
 	conditions conditions
 	began      time.Time
