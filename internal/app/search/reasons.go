@@ -146,7 +146,7 @@ var wording = map[judge.Reason]string{
 		"Either the program has no lock, or it ignores it. " +
 		"State an invariant with --check or --once, or name the lock with --lock-key",
 	NoContention: "no worker ever found a lock taken, or used the checked data of another worker. " +
-		"Make the workers compete for the same item, and use at least two",
+		"Make at least two workers compete for the same item. If data is taken for a lock, name it with --data-key",
 	NoFaults: "no fault was injected, because the first workers made no request before they ended. " +
 		"If --for is set, make it longer",
 	FaultsMissed: "%d of %d faults were never injected, because the workers did not make the requests " +

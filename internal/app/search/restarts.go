@@ -43,8 +43,8 @@ func (d *driver) searchRestarts(ctx context.Context, s Search, runner Runner) {
 			d.evidence.leaveOut(why)
 		}
 	}
-	if why := second.whyNoRestart(); why.text != "" && !d.found.hasFailed() {
-		d.evidence.omit(NoRestart, why.text)
+	if why := second.whyNoRestart(); why != "" && !d.found.hasFailed() {
+		d.evidence.omit(NoRestart, why)
 	}
 }
 
@@ -58,23 +58,23 @@ func (d *driver) needsRestarts() bool {
 
 func isCalmFinding(f *finding.Finding) bool { return f.Plan.IsCalm() }
 
-// whyNoRestart returns why the second search has not tested the restarts, or no reason. The first search has judged
+// whyNoRestart returns why the second search has not tested the restarts, or "". The first search has judged
 // the runs without faults, so a failure of one may only show that the invariant does not suit these runs.
-func (d *driver) whyNoRestart() reason {
+func (d *driver) whyNoRestart() string {
 	e := d.evidence
 	switch {
 	case e.problem != nil:
-		return e.problem.why
+		return e.problem.why.text
 	case slices.ContainsFunc(d.found.list, isCalmFinding):
-		return reason{text: "a run for it fails even without a crash: " + d.program.Replay(&d.found.list[0].Plan)}
+		return "a run for it fails even without a crash: " + d.program.Replay(&d.found.list[0].Plan)
 	case d.budget.abandoned:
-		return because(BudgetSpent, text.Count(d.budget.made(), "run"))
+		return because(BudgetSpent, text.Count(d.budget.made(), "run")).text
 	case e.whyUnproven().isSet(), e.doubt.code == NoRoomForTakeover:
-		return cmp.Or(e.whyUnproven(), e.doubt)
+		return cmp.Or(e.whyUnproven(), e.doubt).text
 	case len(d.hasRun) == 0 && d.program.Shards <= 1:
-		return because(NoFaults)
+		return because(NoFaults).text
 	}
-	return reason{}
+	return ""
 }
 
 // restartPhases returns what follows the calibration of the second search.
