@@ -29,7 +29,7 @@ var products = []product{
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
 		quick: "10",
-		full: "116, in three shards. The first search was unknown because of a bug in the simulated Redis. " +
+		full: "123, in three shards. The first search was unknown because of a bug in the simulated Redis. " +
 			"The second began again after its last planned run, for an unknown reason",
 	},
 	{
@@ -42,7 +42,7 @@ var products = []product{
 		attempts: "5",
 		obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup; " +
 			"a quick pass that missed the lost commit",
-		quick: "16", full: "13; 70 in the first search, before the quick plans had this fault",
+		quick: "13", full: "12; 70 in the first search, before the quick plans had this fault",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
@@ -50,7 +50,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "By design, a scheduler runs the orphaned task of a crashed scheduler again",
 		attempts: "3", obstacles: "a Dag file from the future; polls every second; a wrong cause at first",
-		quick: "31", full: "24",
+		quick: "21", full: "20",
 	},
 	{
 		name: "n8n", software: "n8n 1.123.81", conda: "nodejs=22",
@@ -58,7 +58,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
 		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
-		quick: "7.3", full: "7.5",
+		quick: "7.3", full: "6.6",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
@@ -66,6 +66,6 @@ var products = []product{
 		judgment: "Nothing locks the stock between its check and the order, as " +
 			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
 		attempts: "3", obstacles: "errors in the test's settings and request; a message that was cut short",
-		quick: "1.0", full: "1.0",
+		quick: "0.9", full: "0.9",
 	},
 }
