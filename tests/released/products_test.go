@@ -28,7 +28,7 @@ var products = []product{
 		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
-		quick: "10",
+		quick: "8.0",
 		full: "123, in three shards. The first search was unknown because of a bug in the simulated Redis. " +
 			"The second began again after its last planned run, for an unknown reason",
 	},
