@@ -43,7 +43,7 @@ func (d *driver) searchRestarts(ctx context.Context, s Search, runner Runner) {
 			d.evidence.leaveOut(why)
 		}
 	}
-	if why := second.whyNoRestart(); why != "" && !d.found.hasFailed() {
+	if why := second.whyNoRestart(); why != "" && !d.found.hasFailed() && !d.budget.abandoned {
 		d.evidence.omit(NoRestart, why)
 	}
 }
