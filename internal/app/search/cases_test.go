@@ -16,6 +16,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/orders"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
@@ -122,9 +123,14 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 	flags.BoolVar(&s.First, "first", false, "")
 	flags.BoolVar(&s.Fenced, "fenced", false, "")
 	flags.BoolVar(&s.Limits, "show-limits", false, "")
+	flags.StringVar(&s.Once, "once", "", "")
 	flags.StringVar(&s.Deployment.Server, "server", "", "")
 	flags.Func("lock-key", "", func(key string) error {
 		s.LockKeys = append(s.LockKeys, key)
+		return nil
+	})
+	flags.Func("program", "the name of the only program", func(name string) error {
+		s.Programs = map[string]options.Program{name: {Command: []string{name}}}
 		return nil
 	})
 	flags.Func("budget", "", func(text string) error {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
-	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // A single named program is searched like a single command, whose workers all have different host names. But its
@@ -24,12 +23,12 @@ func (d *driver) searchRestarts(ctx context.Context, s Search, runner Runner) {
 	if d.program.profile.Workload.Ends() { // --for has another meaning there than the length of each run
 		s.For = 0
 	}
-	if s.Quick { // the first search has spent all of any budget on further plans
+	if s.Quick || s.Faults > 1 { // the first search spends all of any budget on further plans
 		s.Deadline = time.Time{}
 	}
 	s.log.forget()
 	second, _ := s.drive(ctx, runner, d.budget.tally)
-	d.budget.tally, d.budget.abandoned = second.budget.tally, second.budget.isInterrupted()
+	d.budget.tally, d.budget.abandoned = second.budget.tally, second.budget.abandoned
 	for _, f := range second.found.list {
 		if !isCalmFinding(f) && !d.found.covers(f.Entry()) {
 			d.confirmer.add(f)
@@ -67,8 +66,6 @@ func (d *driver) whyNoRestart() string {
 		return e.problem.why.text
 	case slices.ContainsFunc(d.found.list, isCalmFinding):
 		return "a run for it fails even without a crash: " + d.program.Replay(&d.found.list[0].Plan)
-	case d.budget.abandoned:
-		return because(BudgetSpent, text.Count(d.budget.made(), "run")).text
 	case e.whyUnproven().isSet(), e.doubt.code == NoRoomForTakeover:
 		return cmp.Or(e.whyUnproven(), e.doubt).text
 	case len(d.hasRun) == 0 && d.program.Shards <= 1:
