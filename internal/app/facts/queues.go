@@ -27,7 +27,7 @@ func (f *Facts) FirstWorkPerQueue(program string, from time.Duration) (works []Q
 		if f.ProgramOf(e.Worker) != program {
 			continue
 		}
-		if replies, isPoll := idle[codeOf(e)]; isPoll && !replies[replyOf(e)] {
+		if idle.findsJob(e) {
 			queueOf[e.Worker] = codeOf(e).hash()
 		}
 		if i < first || !f.isEffect(i) {
@@ -75,13 +75,26 @@ type reply struct {
 
 func replyOf(e *trace.Event) reply { return reply{e.ReplyShape, e.Outcome} }
 
-// idleReplies returns the requests that are still made, or still wait, after the end of the work, with their replies.
-func (f *Facts) idleReplies() map[code]map[reply]bool {
-	workEnd, isDone := f.EndOfWork()
-	if !isDone {
-		return nil
+// idleReplies has the polls of idle workers, with the replies that they get.
+type idleReplies map[code]map[reply]bool
+
+// findsJob reports whether a request is a poll with a reply that no idle worker gets.
+func (idle idleReplies) findsJob(e *trace.Event) bool {
+	replies, isPoll := idle[codeOf(e)]
+	return isPoll && !replies[replyOf(e)]
+}
+
+// idleReplies returns nil if the work lasts until the end of the run.
+func (f *Facts) idleReplies() idleReplies {
+	if workEnd, isDone := f.EndOfWork(); isDone {
+		return f.idleRepliesAfter(workEnd)
 	}
-	idle := map[code]map[reply]bool{}
+	return nil
+}
+
+// idleRepliesAfter returns the requests that are still made, or still wait, after the end of the work.
+func (f *Facts) idleRepliesAfter(workEnd time.Duration) idleReplies {
+	idle := idleReplies{}
 	for i := range f.Events {
 		e := &f.Events[i]
 		if outlastsWork := e.Answered == 0 || e.End() > workEnd+burstTime; !e.IsRequest() || !outlastsWork {
@@ -93,6 +106,24 @@ func (f *Facts) idleReplies() map[code]map[reply]bool {
 		idle[codeOf(e)][replyOf(e)] = true
 	}
 	return idle
+}
+
+// Deliveries returns the polls that have found the jobs of some work. Work that is not from a queue has none.
+func (f *Facts) Deliveries(work []int) (polls []int) {
+	if len(work) == 0 {
+		return nil
+	}
+	idle := f.idleRepliesAfter(f.Events[slices.Max(work)].End())
+	for _, event := range work {
+		for i := event - 1; i >= 0; i-- {
+			e := &f.Events[i]
+			if e.Worker == f.Events[event].Worker && idle.findsJob(e) && !f.isEffect(i) {
+				polls = append(polls, i)
+				break
+			}
+		}
+	}
+	return polls
 }
 
 // PreviousWork returns the last work that an event's worker has done before it, or -1.

@@ -38,5 +38,14 @@ func (r Run) damage() (events []int) {
 	return slices.Concat(last(writes, 1), last(lines, maxCheckedLines))
 }
 
+// deliveries returns the requests with which workers have taken a job that was then done twice. They show that a
+// queue has delivered it again.
+func (r Run) deliveries() []int {
+	if !r.PrintedTwice() || r.Profile.Workload.Ends() {
+		return nil
+	}
+	return r.Deliveries(r.damage())
+}
+
 // last returns at most n elements from the end of a list.
 func last(events []int, n int) []int { return events[max(len(events)-n, 0):] }

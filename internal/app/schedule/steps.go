@@ -60,6 +60,7 @@ func (r Run) steps(d detail) []step {
 	var all []step
 	overtaken := r.overtaken()
 	namedEvents, conflicting := r.namedEvents()
+	deliveries := r.deliveries()
 	for i := range r.Events {
 		e := &r.Events[i]
 		s := step{weight: r.weigh(i), event: i, Step: checker.Step{
@@ -70,8 +71,11 @@ func (r Run) steps(d detail) []step {
 			s.Who = redisLane
 		}
 		s.conflicts = slices.Contains(conflicting, i)
-		if slices.Contains(namedEvents, i) {
+		switch {
+		case slices.Contains(namedEvents, i):
 			s.weight = named
+		case slices.Contains(deliveries, i):
+			s.weight = essential
 		}
 		all = append(all, s)
 	}
@@ -119,6 +123,9 @@ func exchange(server, request, reply string, d detail) string {
 func (r Run) action(event int) string {
 	switch action, h := r.ActionAt(event); action {
 	case facts.Acquires:
+		if r.isGrantedLater(h) {
+			return fmt.Sprintf(" (acquires at %.3fs)", h.From.Seconds())
+		}
 		return " (acquires)"
 	case facts.AcquiresAndReleases:
 		return " (acquires and releases)"
@@ -130,6 +137,16 @@ func (r Run) action(event int) string {
 		return " (no majority)"
 	}
 	return ""
+}
+
+// isGrantedLater reports whether a database has granted a lock only after the end of a hold that was still in force
+// when the request was sent. A step has the time of sending, at which both would seem to hold the lock.
+func (r Run) isGrantedLater(h *facts.Hold) bool {
+	sent := r.Events[h.Acquire].At
+	endsMeanwhile := func(other *facts.Hold) bool {
+		return other != h && other.Key == h.Key && sent < other.To && other.To <= h.From
+	}
+	return h.Store == facts.DatabaseLock && r.AnyHold(endsMeanwhile)
 }
 
 // leaseEnd returns the step at which a hold expires or is lost, if that is before the last event.
