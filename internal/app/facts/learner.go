@@ -66,6 +66,7 @@ func (l *Learner) Learn(t *trace.Trace) {
 	l.chooseBetweenKeysAndSets()
 	p.Locks = maps.Clone(l.candidates.Locks)
 	maps.DeleteFunc(p.Locks, func(pattern string, _ Lock) bool { return p.Others[pattern].Role != "" })
+	p.learnGuardedData(l.runs)
 	p.learnClaimLocks(l.runs)
 	p.learnCourses(t)
 	l.finishProfile()
@@ -103,6 +104,24 @@ func (l *Learner) chooseBetweenKeysAndSets() {
 	for pattern := range l.usage {
 		if p.hasClaimIn(SetMember) && p.Others[pattern].Role == "" && l.role(pattern) == RoleLease {
 			p.Others[pattern] = Other{Role: RoleStatus}
+		}
+	}
+}
+
+// learnGuardedData adds what the locks guard among the keys that have turned out to be data. While those keys were
+// candidates, no request that used them counted as work.
+func (p *Profile) learnGuardedData(runs []*trace.Trace) {
+	isData := func(o Other) bool { return o.Role == RoleData }
+	if !slices.ContainsFunc(slices.Collect(maps.Values(p.Others)), isData) {
+		return
+	}
+	for _, t := range runs {
+		f := findStoredLocks(t, p)
+		for _, h := range f.Holds {
+			if lock, isKnown := p.Locks[h.Key.Pattern]; isKnown {
+				lock.Guard = max(lock.Guard, f.guardOf(h))
+				p.Locks[h.Key.Pattern] = lock
+			}
 		}
 	}
 }

@@ -40,6 +40,8 @@ type keyUsage struct {
 	wanted bool
 	// changed is true if a plain command has changed a key that had no TTL.
 	changed bool
+	// passed is true if such a command came from another program than the one that had created the key.
+	passed bool
 	// removed is true if a key has ceased to exist.
 	removed bool
 	// consumed is true if a key was handed over to a worker that has read it.
@@ -120,9 +122,18 @@ func (l *Learner) countChanges(f *Facts) {
 			continue
 		}
 		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script)
-		u.changed = u.changed || (isPlainWrite && a.PTTL == trace.Persistent)
+		if isPlainWrite && a.PTTL == trace.Persistent {
+			u.changed = true
+			u.passed = u.passed || f.isFromOtherProgram(a)
+		}
 		u.removed = u.removed || !a.Exists()
 	}
+}
+
+// isFromOtherProgram reports whether a worker's access is to a key that another program has held first.
+func (f *Facts) isFromOtherProgram(a *trace.Access) bool {
+	first := f.FindHold(func(h *Hold) bool { return h.Location == a.Location })
+	return first != nil && f.ProgramOf(first.Worker) != f.ProgramOf(f.Events[a.Event].Worker)
 }
 
 // countConsultations finds the keys whose state may matter to a worker. Only a plain SET and a delete are blind to it.
@@ -261,7 +272,7 @@ func (l *Learner) others() map[string]Other {
 		switch {
 		case role == RoleThrottle && u.bypassed && u.released == 0: // it only paces the housekeeping of a queue
 			others[pattern] = Other{Role: role}
-		case isOther:
+		case isOther, role == RoleData && u.passed: // the status of a job, which its producer does not hold
 			others[pattern] = Other{role, u.exclusive}
 		}
 	}
