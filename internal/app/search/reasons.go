@@ -71,6 +71,7 @@ const (
 	NoExpiryOrders      judge.Reason = "no-expiry-orders"
 	MoreDisconnects     judge.Reason = "more-disconnects"
 	MoreSecondFaults    judge.Reason = "more-second-faults"
+	NoPairs             judge.Reason = "no-pairs"
 	UnconfirmedLimit    judge.Reason = "unconfirmed-limit"
 	BehindLimit         judge.Reason = "behind-limit"
 	BehindKnownBug      judge.Reason = "behind-known-bug"
@@ -212,6 +213,7 @@ var wording = map[judge.Reason]string{
 		"the run is too short for that, so set a longer --for",
 	MoreDisconnects:  "further lost requests and replies, after one that had no verdict",
 	MoreSecondFaults: "%d further faults in code that only a fault reaches: --faults 2 tries them",
+	NoPairs:          "two faults in one run: they need a third worker, with --workers 3 or --scale NAME=3",
 	UnconfirmedLimit: "a design limit that was not confirmed: a failure did not occur again in %s",
 	BehindLimit: "whether a bug hides behind a design limit: " +
 		"a run that was to rule the limit out had no verdict",

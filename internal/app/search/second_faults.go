@@ -179,6 +179,10 @@ func (c *secondFaults) next() (r result, _ error) {
 // pairPlans returns any two faults. The report claims nothing about them.
 func (c *secondFaults) pairPlans() (result, error) {
 	plans := c.pairs
+	lacksThirdWorker := c.planner.workers <= 2 && c.planner.programSet == nil
+	if c.anywhere && len(plans) == 0 && lacksThirdWorker && c.planner.workload().hasFixedStop {
+		return untested(NoPairs), nil
+	}
 	rank := func(p plan.Plan) int { return rowOf(p.Faults[0].Kind).pairRank }
 	slices.SortStableFunc(plans, func(a, b plan.Plan) int { return cmp.Compare(rank(b), rank(a)) })
 	if !c.hasDeadline {
