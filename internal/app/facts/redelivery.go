@@ -65,6 +65,25 @@ func (f *Facts) Redelivery(calm *Facts, claim int, work trace.Hash) (delay time.
 	return max(delay, repeatedAfter), repeatedAfter > 0
 }
 
+// OvertakenAfter returns how long after the start of the run's pause another replica of the same program has done
+// some work. It returns false if none has before the end of the pause, or of a lease that the paused worker holds.
+func (f *Facts) OvertakenAfter() (delay time.Duration, isOvertaken bool) {
+	fault := f.LastFault()
+	start := f.Events[fault.Event].At
+	end := start + fault.For
+	for _, h := range f.HeldAt(fault.Event) {
+		end = min(end, h.To)
+	}
+	for i := fault.Event + 1; i < len(f.Events) && f.Events[i].At < end; i++ {
+		e := &f.Events[i]
+		isRival := e.Worker != fault.Worker && f.ProgramOf(e.Worker) == f.ProgramOf(fault.Worker)
+		if isRival && f.isEffect(i) {
+			return e.At - start, true
+		}
+	}
+	return 0, false
+}
+
 // deletePolls deletes the counts of the requests that the run repeats more often than a redelivered job would.
 func (f *Facts) deletePolls(counts map[code]int) {
 	const maxRedeliveries = 2

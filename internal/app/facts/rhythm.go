@@ -83,10 +83,10 @@ func (f *Facts) PeriodOf(worker int, isScheduler bool) (period, last time.Durati
 	return period, last
 }
 
-// UsersLease returns the longest lease that a worker has taken, apart from the locks of a broker.
-func (f *Facts) UsersLease() (lease time.Duration) {
+// UsersLease returns the longest lease up to a limit that a worker has taken, apart from the locks of a broker.
+func (f *Facts) UsersLease(limit time.Duration) (lease time.Duration) {
 	for _, h := range f.Holds {
-		if f.LockOf(h).IsLease() && !f.IsBrokersOwn(h.Acquire) {
+		if f.LockOf(h).IsLease() && h.TTL <= limit && !f.IsBrokersOwn(h.Acquire) {
 			lease = max(lease, h.TTL)
 		}
 	}

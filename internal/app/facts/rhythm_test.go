@@ -22,7 +22,7 @@ func showRhythm(f *facts.Facts) (lines []string) {
 	end, isDone := f.EndOfWork()
 	return append(lines,
 		fmt.Sprintf("work until %s; done: %t", end, isDone),
-		fmt.Sprintf("lease: %s; competes: %t", f.UsersLease(), f.Competes()))
+		fmt.Sprintf("lease: %s; competes: %t", f.UsersLease(time.Hour), f.Competes()))
 }
 
 func showApartFromWork(f *facts.Facts) []string {

@@ -181,7 +181,11 @@ func (n *planner) arrivalsFor(r round, p point, fault plan.Fault) [][]time.Durat
 	row := rowOf(r.kind)
 	all := [][]time.Duration{n.arrivingAt(p, p.request().At+trace.ReplyTime)}
 	if r.length == long {
-		all[0] = plan.Staggered(n.takeoverWorkers(), p.takeoverStart(row.endsRenewals), arrivalGap)
+		start := p.takeoverStart(row.endsRenewals)
+		if e := n.programSet; e != nil && p.lease() > e.leaseLimit { // no run can wait for that lease
+			start = p.request().At + e.takeoverTime()
+		}
+		all[0] = plan.Staggered(n.takeoverWorkers(), start, arrivalGap)
 	}
 	if row.arrivals != nil {
 		all = append(all, row.arrivals(n, p, r.length, fault)...)

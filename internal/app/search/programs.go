@@ -267,13 +267,15 @@ func (d *driver) forPrograms(table []row) []row {
 	if p.planner.programSet == nil || len(table) == 1 {
 		return table
 	}
-	table = slices.DeleteFunc(table, func(r row) bool {
+	resumes := row{phase: newEarlyResumes(p), quota: uncounted}
+	for i, r := range table {
 		switch r.phase.(type) {
-		case takeoverRuns, *expiryOrders:
-			return true
+		case takeoverRuns:
+			table[i] = resumes
+		case *expiryOrders:
+			table[i].skip = true
 		}
-		return false
-	})
+	}
 	table = slices.Insert(table, 0, row{phase: leftLocks{p, d.evidence}}, row{phase: failingRestarts{d.evidence}})
 	later := slices.IndexFunc(table, func(r row) bool {
 		_, followsLikelyFaults := r.phase.(*timeoutPauses)
@@ -285,7 +287,7 @@ func (d *driver) forPrograms(table []row) []row {
 	across := &rhythmPauses{program: p, phase: phaseFunc(p.pausesAcrossSweep)}
 	during := &rhythmPauses{program: p, phase: sweepDuringHold{p, d}}
 	table = slices.Insert(table, later, row{phase: phaseFunc(across.rest)}, row{phase: phaseFunc(during.rest)})
-	return slices.Insert(table, 2, row{phase: across, quota: uncounted}, row{phase: during, quota: uncounted})
+	return slices.Insert(table, 2, row{phase: across, quota: uncounted}, row{phase: during, quota: uncounted}, resumes)
 }
 
 // leftLocks is the phase that watches for a lock which a fault leaves without a TTL. A probe that gets no work never

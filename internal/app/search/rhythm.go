@@ -29,14 +29,24 @@ const (
 
 // rhythm is how long it takes until work that a worker has dropped reaches another worker.
 type rhythm struct {
-	// lease is the longest lease of the user's locks, and period the longest time between two rounds of a loop.
+	// lease is the longest lease of the user's locks that a run can outlast, and period the longest time between two
+	// rounds of a loop.
 	lease, period time.Duration
+	// leaseLimit is the longest lease that a run can outlast. longestLease includes the leases beyond that limit,
+	// which rule out a pass, but not the search for bugs that need no takeover.
+	leaseLimit, longestLease time.Duration
 	// round is a time at which that loop does its work.
 	round time.Duration
 	// redelivery is the longest time that was seen to pass between a fault and the takeover of its work.
 	redelivery time.Duration
 	// workEnd is when the work of one arrival is done, and longest is the length of the longest run that fits a trace.
 	workEnd, longest time.Duration
+}
+
+// learnLeases adds the leases of a run without faults.
+func (r *rhythm) learnLeases(f *facts.Facts) {
+	r.lease = max(r.lease, f.UsersLease(r.leaseLimit))
+	r.longestLease = max(r.longestLease, f.UsersLease(trace.Forever))
 }
 
 // resend returns how long after the end of a lease its work may come again, or 0 if nothing has recurred.
@@ -91,7 +101,10 @@ func (e *programSet) showsMore(longer, first *facts.Facts) bool {
 
 // learnRhythm learns from a run without faults, and returns why the rhythm is not known, or no reason.
 func (e *programSet) learnRhythm(f *facts.Facts) reason {
-	e.lease, e.longest = f.UsersLease(), longestRun(f.Trace, len(e.programs.Replicas()))
+	replicas := len(e.programs.Replicas())
+	e.longest = longestRun(f.Trace, replicas)
+	e.leaseLimit = max(fittingLength(f.Trace)*time.Duration(f.Workers)/time.Duration(replicas), e.longest)
+	e.learnLeases(f)
 	e.workEnd, _ = f.EndOfWork()
 	for worker := 1; worker <= f.Workers; worker++ {
 		if period, last := f.PeriodOf(worker, slices.Contains(e.schedulers, f.ProgramOf(worker))); period > e.period {
@@ -128,7 +141,8 @@ func (c *calibration) excludeUncheckedLeases() (r result, err error) {
 		c.learner.Exclude(pattern)
 	}
 	if len(patterns) > 0 {
-		e.lease = c.examine(c.alone).UsersLease()
+		e.lease, e.longestLease = 0, 0
+		e.learnLeases(c.examine(c.alone))
 	}
 	return r, nil
 }
@@ -146,7 +160,7 @@ func (c *calibration) followRhythm() (r result, err error) {
 		return c.outlastRedelivery()
 	}
 	for _, o := range c.together {
-		e.lease = max(e.lease, c.examine(o).UsersLease())
+		e.learnLeases(c.examine(o))
 	}
 	for _, p := range c.claims() {
 		delay, err := c.measureRedelivery(p, &r, e.longest, e.takeoverTime(), 4*time.Minute, longestStop)
@@ -165,12 +179,13 @@ func (c *calibration) followRhythm() (r result, err error) {
 			return r, err
 		}
 	}
-	room, needed := e.longest, e.workEnd+e.takeoverTime()+finishTime
+	takeover := max(e.takeoverTime(), afterLease(e.longestLease))
+	room, needed := e.longest, e.workEnd+takeover+finishTime
 	if e.hasCheck && !n.extends {
 		room = n.stop
 	}
 	if needed > room {
-		r.doubt = cmp.Or(r.doubt, because(NoRoomForTakeover, format.Seconds(e.takeoverTime()), format.Seconds(room)))
+		r.doubt = cmp.Or(r.doubt, because(NoRoomForTakeover, format.Seconds(takeover), format.Seconds(room)))
 	}
 	return r, nil
 }

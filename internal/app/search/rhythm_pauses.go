@@ -42,22 +42,21 @@ func (g *program) pausesAcrossSweep() (result, error) {
 	if e.resend() == 0 {
 		return result{}, nil
 	}
-	var points []point
-	for _, scale := range e.programs {
-		for _, work := range e.firstWorks(scale.Program) {
-			points = append(points, work.lastUnlocked()...)
-		}
+	// A queue may hold a key of its own during the job, which keeps out no rival that has another job.
+	var nested, points []point
+	for _, work := range e.allFirstWorks() {
+		nested = append(nested, slices.DeleteFunc(work.lastReadsBeforeLocks(), point.isUnlocked)...)
+		points = append(points, work.lastUnlocked()...)
 	}
 	for _, p := range g.points {
 		if !slices.ContainsFunc(points, p.equal) && !p.IsRefused(p.event) && !p.IsBrokersOwn(p.event) {
 			points = append(points, p)
 		}
 	}
+	points = slices.DeleteFunc(points, func(p point) bool { return n.applies(round{plan.PauseAfter, long}, p) })
 	var plans []plan.Plan
-	for _, p := range points {
-		if !n.applies(round{plan.PauseAfter, long}, p) {
-			plans = append(plans, n.pauseAt(p, min(e.takeoverTime(), e.longest/2)))
-		}
+	for _, p := range slices.Concat(nested, points) {
+		plans = append(plans, n.pauseAt(p, min(e.takeoverTime(), e.longest/2)))
 	}
 	return result{plans: plans}, nil
 }

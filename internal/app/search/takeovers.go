@@ -138,6 +138,10 @@ func allows(l experimenter, p plan.Plan, usual *trace.Trace) (bool, error) {
 }
 
 // fits reports whether a trace has room for a run like a usual one, but of another length.
-func fits(usual *trace.Trace, length time.Duration) bool {
-	return float64(len(usual.Events))*length.Seconds()/usual.Stop.Seconds() <= trace.MaxEvents/2
+func fits(usual *trace.Trace, length time.Duration) bool { return length <= fittingLength(usual) }
+
+// fittingLength returns the length of the longest run like a usual one that leaves half of a trace free.
+func fittingLength(usual *trace.Trace) time.Duration {
+	seconds := usual.Stop.Seconds() * (trace.MaxEvents / 2) / float64(max(len(usual.Events), 1))
+	return time.Duration(min(seconds, 2*plan.MaxTime.Seconds()) * float64(time.Second))
 }

@@ -65,6 +65,14 @@ func (e *programSet) firstWorks(program string) (works []point) {
 	return works
 }
 
+// allFirstWorks returns [programSet.firstWorks] for all programs.
+func (e *programSet) allFirstWorks() (works []point) {
+	for _, scale := range e.programs {
+		works = append(works, e.firstWorks(scale.Program)...)
+	}
+	return works
+}
+
 // endsOfWork returns the points of [point.endOfWork] for each queue of a program in the point's run.
 func (p point) endsOfWork(program string, from time.Duration) (points []point) {
 	for _, work := range p.FirstWorkPerQueue(program, from) {

@@ -64,10 +64,28 @@ while True:
 func TestSearchOfSeveralPrograms(t *testing.T) {
 	ignoresLock := strings.Replace(checksLate, "acquire()", "acquire() or True", 1)
 	noTTL := strings.Replace(checksLate, "acquire()", "call('SET', 'lock', WORKER, 'NX')", 1)
+	// The queue marks each delivery with a key of its own, and cancels a job before that key expires.
+	timesOut := takesJobs + " own, began = f'job:{WORKER}:{time.time():.0f}', time.time()\n" +
+		" call('SET', own, 1, 'NX', 'EX', 70)\n done = call('GET', 'done')\n if acquire():\n" +
+		"  if not done and time.time() < began + 60: " + doesJob + "\n call('DEL', own)"
+	dayLong := strings.NewReplacer("acquire()", "call('SET', 'day', WORKER, 'NX', 'EX', 86400)",
+		"release()", "call('DEL', 'day')")
 	for name, c := range map[string]struct {
 		programs map[string]options.Program
 		searchCase
 	}{
+		"a pause ends before the job's timeout": {
+			named("web", shopServer, "worker", timesOut, "clock", sweeper),
+			searchCase{code: judge.ExitViolation, cause: "stale-read"},
+		},
+		"a bug beside a lease of a day": {
+			named("web", shopServer, "worker", dayLong.Replace(checksEarly), "clock", sweeper),
+			searchCase{code: judge.ExitViolation, cause: "stale-read"},
+		},
+		"no run outlasts a lease of a day": {
+			named("web", shopServer, "worker", dayLong.Replace(checksLate), "clock", sweeper),
+			searchCase{code: judge.ExitUnknown, unknown: search.NoRoomForTakeover, has: []string{"may need 25h"}},
+		},
 		"a pause outlasts the sweep, whatever --for says": {
 			named("web", shopServer, "worker", checksEarly, "clock", sweeper),
 			searchCase{stop: 65 * time.Second, code: judge.ExitViolation, cause: "stale-read", has: []string{"clock.1"}},
