@@ -82,6 +82,22 @@ print(rounds)`
 	}
 }
 
+// Celery beat wakes 10 ms before each task, and compares its whole schedule for each look at the clock.
+func TestASchedulerPollsLessAfterItsFirstRound(t *testing.T) {
+	const rounds, program = 10, `import time
+looks, late = 0, set()
+for round in range(%d + 1):
+    due = time.time() + 30
+    time.sleep(29.99)
+    while time.time() < due:
+        looks += round > 0
+    late.add(int((time.time() - due) * 1e5))
+print(looks if len(late) == 1 else late)`
+	if looks, _ := runLoop(t, "python3", "-S", "-c", fmt.Sprintf(program, rounds)); looks > rounds*3000 {
+		t.Errorf("%d later rounds took %d looks", rounds, looks)
+	}
+}
+
 // A worker that stamps each of its rows must not lose its lease for that.
 func TestComputationPaysAtMostAMicrosecondForARead(t *testing.T) {
 	const program = `import time

@@ -32,9 +32,20 @@ static int64_t step_after(int64_t paid) {
 	return step < SHORTEST_STEP ? SHORTEST_STEP : step > LONGEST_STEP ? LONGEST_STEP : step;
 }
 
+// A scheduler polls for about as long after each sleep, so it gets through most of that wait with one look for each
+// step. If the thread computes instead, it loses at most one long step, and a hundredth of the time that it has slept.
+static int64_t expected_wait(int64_t last_wait, int64_t slept) {
+	int64_t limit = slept / 100 < LONGEST_STEP ? slept / 100 : LONGEST_STEP;
+	int64_t most = last_wait - last_wait / 8;
+	return most <= limit ? most : 0;
+}
+
 static struct polling *since_last_sleep(void) {
 	struct polling *p = &threads[self].polling;
-	if (p->instant != now) *p = (struct polling){.instant = now, .has_polled = p->has_polled};
+	if (p->instant == now) return p;
+	int64_t last_wait = p->paid >= MILLISECOND ? p->paid : p->last_wait;
+	int64_t expected = expected_wait(last_wait, now - p->instant);
+	*p = (struct polling){.instant = now, .has_polled = p->has_polled, .last_wait = last_wait, .expected = expected};
 	return p;
 }
 
@@ -63,11 +74,13 @@ void note_poll(enum poll_kind kind) {
 	p->has_polled = 1;
 	if (p->first_steps < FIRST_STEPS) {
 		p->first_steps++;
-		p->weight = 0;
+		if (p->expected == 0) p->weight = 0;
 		pass_time(MICROSECOND);
 		return;
 	}
-	p->owed += looks[kind].price;
+	int64_t price = looks[kind].price;
+	int64_t looks_in_step = (step_after(p->paid) + price - 1) / price;
+	p->owed += p->paid < p->expected ? looks_in_step * price : price;
 	if (p->owed < step_after(p->paid)) return;
 	int64_t step = p->owed;
 	p->paid += step;

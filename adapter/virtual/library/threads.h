@@ -15,6 +15,8 @@ struct polling {
 	int64_t inputs, owed, paid;
 	int first_steps;
 	int has_polled; // it has used up an allowance, also before that sleep
+	// last_wait is what it paid when it last polled for long, and expected is how much of that it pays at once now.
+	int64_t last_wait, expected;
 };
 
 struct thread {
