@@ -28,6 +28,8 @@ type comparison struct {
 	similar *trace.Trace
 	// verified are the workers that stay copies in the fresh runs.
 	verified []int
+	// isStrict is true if the order within a burst counts too, because a finding may depend on it.
+	isStrict bool
 }
 
 // restrict disables as few kinds of copies as it takes for the comparison's run to equal a fresh run.
@@ -157,7 +159,8 @@ func (c *comparison) matches(copied, fresh *trace.Trace) bool {
 	}
 	hasRightClock := c.shift == 0 && len(copied.StaleWorkers) == 0
 	if hasRightClock && copied.Outline != nil {
-		return slices.Equal(copied.Outline, fresh.Outline)
+		isReordered := !c.isStrict && equalButForBursts(copied.Outline, fresh.Outline)
+		return isReordered || slices.Equal(copied.Outline, fresh.Outline)
 	}
 	return slices.Equal(copied.Fingerprint, fresh.Fingerprint)
 }

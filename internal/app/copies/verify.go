@@ -65,7 +65,7 @@ func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan
 
 // Verify implements [search.Shortcuts].
 func (r *Runner) Verify(ctx context.Context, p *facts.Profile, suspect plan.Plan) error {
-	return r.verify(ctx, &comparison{runner: r, profile: p, plan: suspect})
+	return r.verify(ctx, &comparison{runner: r, profile: p, plan: suspect, isStrict: true})
 }
 
 // verify returns [search.ErrRestart] if a comparison shows that fewer copies must be used.

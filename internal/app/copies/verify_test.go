@@ -157,6 +157,15 @@ func TestASampleHasEachSituationAtItsGreatestLateness(t *testing.T) {
 	}
 }
 
+func TestTheOrderInABurstCountsOnlyForAFinding(t *testing.T) {
+	fresh := &trace.Trace{Copies: trace.Copies{Outline: []string{"1s 1 a", "1.001s 1 b"}}}
+	copied := &trace.Trace{Copies: trace.Copies{Outline: []string{"1s 1 b", "1.001s 1 a"}}}
+	usual, strict := &comparison{}, &comparison{isStrict: true}
+	if !usual.matches(copied, fresh) || strict.matches(copied, fresh) {
+		t.Errorf("usual: %v, strict: %v", usual.matches(copied, fresh), strict.matches(copied, fresh))
+	}
+}
+
 func TestOpaqueIDsCountOnlyIfAClockMayBeOutdated(t *testing.T) {
 	withID := func(id string, stale ...int) *trace.Trace {
 		return &trace.Trace{Copies: trace.Copies{
