@@ -39,8 +39,20 @@ func writeAfterRelease(f *facts.Facts) *Evidence {
 			return commitsLate(f, h, next, i)
 		}
 		isDataWrite := writesAfter(f, next, i) && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
-		return isDataWrite && writesKeyReadIn(f, h, i) && belongsTo(f, h, i)
+		return isDataWrite && writesKeyReadIn(f, h, i) && belongsTo(f, h, i) && !needsNoHold(f, h, i)
 	})
+}
+
+// needsNoHold reports whether a worker has made a request like an event before it first had the lock of a hold. Such
+// a request, as the poll of a queue, completes nothing that began under the lock.
+func needsNoHold(f *facts.Facts, h *facts.Hold, event int) bool {
+	isOwn := func(other *facts.Hold) bool { return other.Worker == h.Worker && other.Key.Pattern == h.Key.Pattern }
+	for i := range f.FindHold(isOwn).Acquire {
+		if e := &f.Events[i]; e.Worker == h.Worker && e.Line == f.Events[event].Line && f.SameShape(i, event) {
+			return true
+		}
+	}
+	return false
 }
 
 // writesAfter reports whether an event is a write that comes after the start of a hold.
