@@ -28,7 +28,7 @@ var products = []product{
 		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
 		judgment: "An advisory lock covers the quota's check and the order",
 		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
-		quick: "8.0",
+		quick: "8.4",
 		full: "123, in three shards. The first search was unknown because of a bug in the simulated Redis. " +
 			"The second began again after its last planned run, for an unknown reason",
 	},
@@ -42,7 +42,7 @@ var products = []product{
 		attempts: "5",
 		obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup; " +
 			"a quick pass that missed the lost commit",
-		quick: "13", full: "12; 70 in the first search, before the quick plans had this fault",
+		quick: "12", full: "12; 70 in the first search, before the quick plans had this fault",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
@@ -58,7 +58,7 @@ var products = []product{
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
 		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
-		quick: "7.3", full: "6.6",
+		quick: "7.5", full: "6.6",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
