@@ -39,7 +39,8 @@ func writeAfterRelease(f *facts.Facts) *Evidence {
 			return commitsLate(f, h, next, i)
 		}
 		isDataWrite := writesAfter(f, next, i) && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
-		return isDataWrite && writesKeyReadIn(f, h, i) && belongsTo(f, h, i) && !needsNoHold(f, h, i)
+		continuesHold := isDataWrite && writesKeyReadIn(f, h, i) && belongsTo(f, h, i)
+		return continuesHold && !needsNoHold(f, h, i)
 	})
 }
 

@@ -31,7 +31,9 @@ func newEarlyResumes(g *program) *earlyResumes {
 }
 
 func (r *earlyResumes) observe(o *outcome) {
-	if len(o.plan.Faults) != 1 || o.plan.Kind() != plan.PauseAfter || o.Missed || len(o.Faults) == 0 || !o.passes() {
+	isSinglePause := len(o.plan.Faults) == 1 && o.plan.Kind() == plan.PauseAfter
+	hasStruck := len(o.Faults) > 0 && !o.Missed
+	if !isSinglePause || !hasStruck || !o.passes() {
 		return
 	}
 	paused := point{Facts: o.facts.Stored(), plan: o.plan, event: o.LastFault().Event}
