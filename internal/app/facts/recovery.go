@@ -208,7 +208,11 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 		isWork := f.Profile.Checked[site] || (f.Profile.Guarded[site] && !f.Profile.Unguarded[site])
 		return isWork && slices.Contains(second.missing, site)
 	}
-	bothLoseWork := first != nil && second != nil && slices.ContainsFunc(first.missing, isLostWork)
+	// The goal lacks a script whose arguments differ each time. Then the checked data shows that work is lost.
+	isChecked := func(e trace.Event) bool { return f.Profile.Checked[e.Site] }
+	works := func(e *trace.Event) bool { return e.Worker == later && isChecked(*e) }
+	isLockedOut := f.Stuck() != nil && slices.ContainsFunc(f.goal.steps, isChecked) && !f.Any(works)
+	bothLoseWork := first != nil && second != nil && (isLockedOut || slices.ContainsFunc(first.missing, isLostWork))
 	if f.excuses(first, f.Workers+1, bothLoseWork) {
 		first = nil
 	}
