@@ -28,8 +28,8 @@ type Client struct {
 	// When the actor ends, killed is closed and exit gets one value.
 	exit   chan trace.Exit
 	killed chan struct{}
-	// resume is the Unix time in nanoseconds at which a pause ends.
-	resume atomic.Int64
+	// resume is the Unix time in nanoseconds at which a pause ends. sleepers counts the goroutines that wait for it.
+	resume, sleepers atomic.Int64
 	// stopping is set when the run's time is over.
 	stopping atomic.Bool
 	requests atomic.Int64
@@ -180,7 +180,7 @@ func (c *Client) Step() {
 	c.pauseIfDue(func(f plan.Fault) bool {
 		return f.Request == 0 && f.Worker == c.Worker && c.isWorker() && r.now() >= f.At
 	})
-	c.sleep(c.pausedFor())
+	c.sleepThroughPause()
 	if c.Context.Err() != nil {
 		c.end(trace.Exit{Killed: true})
 	}

@@ -68,7 +68,7 @@ func (f Func) Start(c *Client) Instance {
 			if p := recover(); p != nil {
 				c.Print(fmt.Sprint("panic: ", p))
 			}
-			c.sleep(c.pausedFor()) // a timeout may have ended the function during a pause
+			c.sleepThroughPause() // a timeout may have ended the function during a pause
 			c.Exit(status)
 		}()
 		if err := f(ctx, env); err != nil {
@@ -172,6 +172,23 @@ func shortPath(file string) string {
 type goroutineConn struct {
 	*tap
 	owner *goroutine
+}
+
+// resumeInterval separates the goroutines that resume after a pause. It leaves room for the offsets of sockets, and
+// is a whole number of microseconds, so that each goroutine wakes in its worker's slot.
+const resumeInterval = 50 * time.Microsecond
+
+// sleepThroughPause blocks while the worker is paused. The goroutines of a Go function resume one at a time, in the
+// order in which they were stopped. At the same instant they would race for the numbers of their requests.
+func (c *Client) sleepThroughPause() {
+	if !c.run.InProcess { // the threads of a program take turns anyway
+		c.sleep(c.pausedFor())
+		return
+	}
+	for c.pausedFor() > 0 && !c.Ended() { // an earlier goroutine may have begun a second pause
+		earlier := c.sleepers.Add(1) - 1
+		c.sleep(c.pausedFor() + time.Duration(earlier)*resumeInterval)
+	}
 }
 
 // awaitResume blocks while the actor is paused, or until the run is over if it has ended.

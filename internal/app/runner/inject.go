@@ -55,6 +55,7 @@ func (c *Client) noteClock(f plan.Fault, _ target) {
 }
 
 func (c *Client) pause(f plan.Fault, _ target) {
+	c.sleepers.Store(0)
 	c.resume.Store(instant(c.slot(), f.For).UnixNano())
 	o := faultNote(c.Worker, "is paused for "+format.Seconds(f.For))
 	o.Pause = f.For
@@ -277,7 +278,7 @@ func (c *Client) pauseIfDue(isDue func(plan.Fault) bool) (paused bool) {
 		return false
 	}
 	c.inject(f)
-	c.sleep(c.pausedFor())
+	c.sleepThroughPause()
 	return true
 }
 

@@ -39,7 +39,9 @@ func (r *run) checkInvariant() error {
 func (r *run) judgeCheck(check commandResult, firstAccess int) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	_, readsVariables := r.app.Check.(Func)
+	// Nothing shows which variables a Go function reads. If it makes no request, they may reflect any data.
+	_, isFunction := r.app.Check.(Func)
+	readsVariables := isFunction && check.client.Requests() == 0
 	r.Blind = !readsVariables && check.client.Requests() == 0 && !check.examined
 	r.readOutput, r.read = check.readOutput, check.read
 	r.read.everything = r.read.everything || readsVariables
