@@ -17,7 +17,7 @@ func TestKeys(t *testing.T) {
 	textcase.Check(t, "testdata/keys", textcase.Views{
 		"use": forEachLock(describeUse), "proof": forEachLock(describeProof), "guard": forEachLock(describeGuard),
 		"focus": showFocus, "progress": showProgress, "joint": showJointProgress, "early": showEarlyProbes,
-		"pools": showPools,
+		"pools": showPools, "unfinished": showUnfinished,
 	})
 }
 
@@ -109,4 +109,20 @@ func showEarlyProbes(f *facts.Facts) []string {
 
 func showPools(f *facts.Facts) []string {
 	return []string{"pools: " + joinDistinct(facts.Pools(f.Trace))}
+}
+
+// showUnfinished shows the job that a run has left partway, and whether it keeps each probe away.
+func showUnfinished(f *facts.Facts) []string {
+	job := f.Unfinished()
+	if job == nil {
+		return []string{"unfinished: nothing"}
+	}
+	lines := []string{
+		"unfinished: " + textcase.Event(f, job.Write),
+		fmt.Sprint("may have had its effect: ", job.HasEffect),
+	}
+	for probe := f.Workers + 1; probe <= len(f.Exits); probe++ {
+		lines = append(lines, fmt.Sprintf("keeps w%d away: %t", probe, f.KeepsAway(job, probe)))
+	}
+	return lines
 }

@@ -10,7 +10,9 @@ import (
 )
 
 func TestRhythm(t *testing.T) {
-	textcase.Check(t, "testdata/rhythm", textcase.Views{"rhythm": showRhythm, "work": showApartFromWork})
+	textcase.Check(t, "testdata/rhythm", textcase.Views{
+		"rhythm": showRhythm, "work": showApartFromWork, "scheduler": showSchedulerPeriod,
+	})
 }
 
 func showRhythm(f *facts.Facts) (lines []string) {
@@ -30,4 +32,9 @@ func showApartFromWork(f *facts.Facts) []string {
 		fmt.Sprint("long leases apart from the work: ", f.LeasesApartFromWork(6*time.Second, 10*time.Minute)),
 		fmt.Sprint("distances: ", f.DistancesToWork()),
 	}
+}
+
+func showSchedulerPeriod(f *facts.Facts) []string {
+	period, _ := f.PeriodOf(1, true)
+	return []string{fmt.Sprintf("%s as a scheduler: every %s", f.Name(1), period)}
 }

@@ -14,6 +14,7 @@ import (
 func TestRows(t *testing.T) {
 	textcase.Check(t, "testdata/rows", textcase.Views{
 		"rows": showRows, "changes": showChanges, "data": showData, "evidence": storeViews["evidence"],
+		"overlap": showOverlap,
 	})
 }
 
@@ -52,4 +53,15 @@ func showChanges(f *facts.Facts) (lines []string) {
 		lines = append(lines, fmt.Sprintf("%s w%d changes %s", textcase.Time(e.At), e.Worker, change))
 	}
 	return lines
+}
+
+// showOverlap compares the rows of the first two uses of a table.
+func showOverlap(f *facts.Facts) []string {
+	switch uses := f.Data()[0]; {
+	case f.ChangeSameRow(uses[0], uses[1]):
+		return []string{"the same row"}
+	case f.ChangeOtherRows(uses[0], uses[1]):
+		return []string{"unrelated rows"}
+	}
+	return []string{"rows that may be related"}
 }

@@ -39,6 +39,9 @@ var storeViews = textcase.Views{
 		}
 		return lines
 	},
+	"disconnection": func(f *facts.Facts) []string {
+		return []string{"the first hold loses its connection at " + textcase.Event(f, f.Disconnection(f.Holds[0]))}
+	},
 	"evidence": func(f *facts.Facts) []string {
 		return []string{fmt.Sprintf("takes a lock: %t, changes what is checked: %t, competes: %t",
 			f.TakesLock(), f.ChangesChecked(), f.Competes())}

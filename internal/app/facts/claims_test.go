@@ -1,0 +1,65 @@
+package facts_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/testkit/textcase"
+)
+
+func TestClaims(t *testing.T) {
+	textcase.Check(t, "testdata/claims", textcase.Views{
+		"claims": storeViews["claims"], "refusals": storeViews["refusals"], "leases": showLeases,
+		"loss": showProofsOfLoss, "takeover": showTakeover, "work": showWorkingRequests, "sweeps": showSweeps,
+		"delayed": showDelayedSweep, "endangers": showEndangering, "spans": showSpans,
+	})
+}
+
+// showSpans shows the claims without the locks that their statements take in the database.
+func showSpans(f *facts.Facts) (lines []string) {
+	for _, h := range f.Stored().Holds {
+		line := fmt.Sprintf("claimed: w%d %s-%s", h.Worker, textcase.Time(h.From), textcase.Time(h.To))
+		if h.Ending == facts.StillHeld && h.MayBeReleased() {
+			line += ", or released earlier"
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func showWorkingRequests(f *facts.Facts) []string { return listRequests(f, "work", f.IsWork) }
+
+func showSweeps(f *facts.Facts) (lines []string) {
+	for _, s := range f.Sweeps() {
+		read, write := &f.Events[s.Read], &f.Events[s.Write]
+		lines = append(lines, fmt.Sprintf("sweep: w%d reads at %s and writes at %s; has a claim itself: %t",
+			write.Worker, textcase.Time(read.At), textcase.Time(write.At), s.HasOwnClaim))
+	}
+	if len(lines) == 0 {
+		return []string{"sweep: none"}
+	}
+	return lines
+}
+
+func showDelayedSweep(f *facts.Facts) []string {
+	s := f.DelayedSweep()
+	if s == nil {
+		return []string{"no sweep is delayed"}
+	}
+	return []string{fmt.Sprint("the delayed sweep is outdated after ", f.ChangesDuring(*s))}
+}
+
+// showEndangering asks a watcher about each request before it is sent, as the runner does in an experiment.
+func showEndangering(f *facts.Facts) []string {
+	watcher, growing := facts.NewWatcher(f.Profile), *f.Trace
+	return listRequests(f, "must wait", func(event int) bool {
+		e := &f.Events[event]
+		growing.Events = f.Events[:event]
+		growing.Accesses = slices.DeleteFunc(slices.Clone(f.Accesses), func(a trace.Access) bool { return a.At > e.At })
+		lives := func(worker int) bool { return f.Exit(worker).At > e.At }
+		return watcher.Endangers(&growing, e, e.At, lives)
+	})
+}
