@@ -31,7 +31,7 @@ func (p Polls) ChangesNothing(event int) bool {
 	case e.Kind == trace.Redis && e.Got(trace.False): // HSET also answers 0 if it overwrites a field
 		return !e.Write || !p.findsKey[event] || e.Verb == trace.Set
 	default:
-		return e.Does(trace.Read) && !e.Write && !e.Kind.IsCall()
+		return e.Does(trace.Read) && !e.Write
 	}
 }
 
