@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -76,7 +77,8 @@ func (f *Facts) PeriodOf(worker int, isScheduler bool) (period, last time.Durati
 	}
 	for _, s := range all {
 		goesOn := s.last+s.gap+s.gap/2 >= f.Stop
-		if goesOn && (s.gap > period || (s.gap == period && s.last < last)) {
+		isSlowerOrEarlier := cmp.Or(cmp.Compare(s.gap, period), cmp.Compare(last, s.last)) > 0
+		if goesOn && isSlowerOrEarlier {
 			period, last = s.gap, s.last
 		}
 	}
