@@ -12,6 +12,10 @@ import (
 // FigureUnstruck is the coverage figure that counts faults whose trigger never fired.
 const FigureUnstruck = "faults_unstruck"
 
+// FigureVacuous is the coverage figure that is 1 if the run could not have violated mutual exclusion: nobody held the
+// lock, or the contention that the scenario requires did not occur.
+const FigureVacuous = "vacuous"
+
 // coverage checks that the run exercised what its scenario is about. A run in which nobody
 // acquired the lock violates nothing and proves nothing.
 func coverage(f evidence) Result {
@@ -24,8 +28,11 @@ func coverage(f evidence) Result {
 	f.availability(r.Figures)
 	var unmet []string
 	miss := func(format string, args ...any) { unmet = append(unmet, fmt.Sprintf(format, args...)) }
+	isHeld := slices.ContainsFunc(f.Holds(), isUsable)
 	if len(f.Holds()) == 0 {
 		miss("no acquire succeeded")
+	} else if !isHeld {
+		miss("no client held the lock, because every lease had ended when its acquire returned")
 	}
 	if before < want.AcquiresBefore {
 		miss("%d acquires before the first fault, want %d", before, want.AcquiresBefore)
@@ -36,8 +43,12 @@ func coverage(f evidence) Result {
 	if after < want.AcquiresAfter {
 		miss("%d acquires after the last fault, want %d", after, want.AcquiresAfter)
 	}
-	if want.Contention && !f.contended() {
+	lacksContention := want.Contention && !f.contended()
+	if lacksContention {
 		miss("no client asked for the lock while another held it")
+	}
+	if !isHeld || lacksContention {
+		r.Figures[FigureVacuous] = 1
 	}
 	if want.FaultOverlapsOp && !f.faultHit() {
 		miss("no fault was active during a client's call or hold")
@@ -67,6 +78,12 @@ func coverage(f evidence) Result {
 		r.Verdict, r.Reason = Unknown, "the run is inconclusive: "+strings.Join(unmet, "; ")
 	}
 	return r
+}
+
+// isUsable reports whether a granted lease was still valid, as far as its holder knew, when the acquire returned.
+func isUsable(a *facts.Acquisition) bool {
+	hasLapsed := a.BeliefWhy == facts.EndUntil || a.BeliefWhy == facts.EndLost
+	return len(a.Belief) > 0 || !hasLapsed
 }
 
 // acquires counts successful acquires before the first fault, while one is

@@ -72,7 +72,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			continue
 		}
 		base := x.baseRun(m)
-		p := newPlan(base, fault{kind: "nothing broken"})
+		p := newPlan(base, fault{kind: judge.NoFault})
 		p.ttl = m.ttl(x.TTL)
 		p.scenario.Nemesis, p.scenario.About = nil, base.About
 		x.plan(1)
@@ -88,6 +88,9 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			return nil, fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
 		}
 		x.take(p, run)
+		if m == calm {
+			x.requireEvidence(p, run)
+		}
 		if len(run.Checks) == 1 && run.Checks[0].Name == judge.WorldCheck { // its plans could not be judged either
 			h = nil
 		}
@@ -289,13 +292,27 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 			f.DrawnUnknown++
 			f.drawnReason = cmp.Or(f.drawnReason, r.Checks[0].Reason)
 		} else {
-			f.Inconclusive++
-			if f.unknown == nil {
-				f.unknown = &Group{Check: r.Checks[0].Name, Kind: string(checker.Unknown), Cause: p.cause(), best: p, run: r}
-			}
+			f.addInconclusive(p, r)
 		}
 		return false
 	}
 	x.sorter.add(p, got)
 	return len(got.Symptoms) == 0 && got.Failure == ""
+}
+
+// requireEvidence makes the search inconclusive if nobody has held the lock in its calm run. The search continues,
+// because a fault may still show a bug.
+func (x *searcher) requireEvidence(p plan, r reports.Run) {
+	if coverage, isVacuous := judge.Vacuous(r); isVacuous {
+		r.Checks, r.Leaks = []checker.Result{coverage}, nil // its findings have their own groups
+		x.findings.addInconclusive(p, judge.Conclude(r))
+	}
+}
+
+// addInconclusive records a run whose only check is unknown.
+func (f *Findings) addInconclusive(p plan, r reports.Run) {
+	f.Inconclusive++
+	if f.unknown == nil {
+		f.unknown = &Group{Check: r.Checks[0].Name, Kind: string(checker.Unknown), Cause: p.cause(), best: p, run: r}
+	}
 }

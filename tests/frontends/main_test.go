@@ -3,11 +3,13 @@
 package frontends
 
 import (
+	"context"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/cli"
@@ -39,7 +41,16 @@ const (
 	leaseInScore = "lease-in-a-score"
 	// undeclaredTTL ignores Env.TTL without declaring that, so it cannot be judged.
 	undeclaredTTL = "undeclared-ttl"
+	// neverHeld sends nothing, and grants leases that have ended.
+	neverHeld = "never-held"
 )
+
+// endedLease is the lock neverHeld, and its lease.
+type endedLease struct{}
+
+func (l endedLease) Acquire(context.Context) (impl.Lease, error) { return l, nil }
+func (endedLease) Release(context.Context) error                 { return nil }
+func (endedLease) Until() time.Time                              { return time.Time{} }
 
 // constructor returns that of the lock which the environment names.
 func constructor() impl.New {
@@ -48,6 +59,8 @@ func constructor() impl.New {
 		return scripted.Designs()[0][0].Config.New
 	case undeclaredTTL:
 		return scripted.New(scripted.ExpiringAfter("30000"), scripted.DeleteOwn)
+	case neverHeld:
+		return func(impl.Env) (impl.Lock, error) { return endedLease{}, nil }
 	default:
 		lock, _ := catalogue.Find(name) // holdfast reports a missing constructor
 		return lock.New

@@ -21,6 +21,9 @@ func TestSearchAnswersAgree(t *testing.T) {
 	t.Run("bug", func(t *testing.T) {
 		verifySearches(t, "release-without-owner-check", expectation{failed, "BUG"}, "GOMAXPROCS=1", ownProgram)
 	})
+	t.Run("never held", func(t *testing.T) {
+		verifySearches(t, neverHeld, expectation{result: unknown}, "GOMAXPROCS=1", ownProgram)
+	})
 	t.Run("unknown", func(t *testing.T) {
 		verifySearches(t, undeclaredTTL, expectation{result: unknown}, "GOMAXPROCS=1", ownProgram)
 	})

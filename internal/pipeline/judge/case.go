@@ -95,10 +95,6 @@ type rating struct {
 	State     State
 }
 
-// calmScenario has no faults. A lock that cannot complete it has not been tested at all, so
-// no baseline can accept that.
-const calmScenario = "calm"
-
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
 	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil || c.Suspected {

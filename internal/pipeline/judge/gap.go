@@ -28,7 +28,7 @@ type Gap struct {
 // Finding returns the baseline entry that accepts the gap, if there can be one.
 func (g Gap) Finding() (Finding, bool) {
 	f := Finding{Lock: g.Lock, Scenario: g.Scenario, Check: g.Check, Kind: string(checker.Unknown), Note: g.Reason}
-	return f, g.Check != "" && g.Scenario != calmScenario
+	return f, g.Check != "" && !g.isCalm()
 }
 
 // acceptable is [Gap.Finding] for this report. An application's search is its only case, so
@@ -88,6 +88,8 @@ func (r *Report) gapState(g Gap) State {
 	switch {
 	case acceptable && Has(r.accepted(), f):
 		return Known
+	case r.leavesUntested(g):
+		return New
 	case r.Mode == ModeTest, r.Mode == ModeExplore:
 		return Tolerated
 	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check):

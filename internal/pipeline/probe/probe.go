@@ -127,6 +127,7 @@ func (p Prober) check(res engine.Result, seen observation) error {
 	if c, crashed := verdict.Misconduct(res.Run); crashed {
 		return fmt.Errorf("%w: %s\n%s", ErrCrashed, c.Violations[0].Summary, c.Reason)
 	}
+	coverage, isVacuous := judge.Vacuous(res.Run)
 	switch nodes := nodesUsed(res.Recorded); {
 	case !res.StoodStill && inconclusive(res.Run) != "": // for example, it dials by itself
 		return fmt.Errorf("UNKNOWN: this lock cannot be tested: %s", inconclusive(res.Run))
@@ -152,6 +153,8 @@ func (p Prober) check(res engine.Result, seen observation) error {
 		if detached, _, err := p.observe(calm, modeDetached); err == nil && detached.Error == "" && len(detached.Checks) > 1 && !Violated(detached.Run) {
 			return errTiedToContext
 		}
+	case isVacuous:
+		return fmt.Errorf("UNKNOWN: this lock cannot be tested. Even without faults, %s", coverage.Reason)
 	}
 	return nil
 }
