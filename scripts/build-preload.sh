@@ -30,7 +30,7 @@ for arch; do
 	# shellcheck disable=SC2046 # lists of words
 	"$cc" -o "$into/$arch-server.so" $(cat server/sources flags)
 	# shellcheck disable=SC2046 # a list of words
-	"$cc" -o "$into/$arch-postgres.so" postgres/postgres.c $(cat flags)
+	"$cc" -o "$into/$arch-postgres.so" $(cat postgres/sources flags)
 	files=
 	for kind in "" -server -postgres; do
 		"$scripts/check-glibc.sh" "$into/$arch$kind.so"

@@ -33,6 +33,9 @@ var installedFiles = []string{"esbuild.js", scriptFile, libraryFile}
 //go:embed library/server/sources
 var serverSources string
 
+//go:embed library/postgres/sources
+var postgresSources string
+
 // build is one of the libraries that are built from the sources.
 type build struct {
 	cache    string // its directory in the cache
@@ -43,7 +46,7 @@ type build struct {
 var (
 	programBuild  = build{cache: "virtual", released: "released.so"}
 	serverBuild   = build{cache: "virtual-server", released: "released-server.so", sources: serverSources}
-	postgresBuild = build{cache: "virtual-postgres", released: "released-postgres.so", sources: "postgres/postgres.c"}
+	postgresBuild = build{cache: "virtual-postgres", released: "released-postgres.so", sources: postgresSources}
 )
 
 // cacheKey identifies a build of the library: its sources, and the contents of the files that

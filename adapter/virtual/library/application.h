@@ -2,6 +2,7 @@
 // in virtual time, and the source line of each request. ../family_linux.go is the other end.
 #ifndef HOLDFAST_APPLICATION_H
 #define HOLDFAST_APPLICATION_H
+#include "filter.h"
 #include "turns.h"
 #include <string.h>
 #include <limits.h>
@@ -137,9 +138,8 @@ long stat_extended(int dir, const char *path, int flags, unsigned mask, struct s
 // those whose descriptors were passed to watch_time.
 void stamp(int dir, const char *path), watch_time(int fd), stamp_open_files(void);
 
-// Only a connect system call that has this as its fourth argument is allowed.
-enum { CONNECT_KEY = 0x686f6c64 };
-void forbid_connections(void);
+// guard_program keeps this process and its children off the real network.
+void guard_program(void);
 
 // has_prefix is false for a null prefix, such as an environment variable that is not set.
 static inline int has_prefix(const char *text, const char *prefix) {

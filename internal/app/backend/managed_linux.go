@@ -2,6 +2,7 @@ package backend
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -51,9 +52,22 @@ func (n *Network) dialManaged(now time.Time) (fd int, err error) {
 func (n *Network) finishManaged() {
 	if n.managed.isReset && n.ctx.Err() == nil {
 		n.failure = cmp.Or(n.managed.server.Err(), n.failure)
+		if address := n.managed.server.Refused(); address != "" && n.failure == nil {
+			n.failure = foreignServerError{address}
+		}
 	}
 	n.managed = managed{server: n.managed.server}
 }
+
+// foreignServerError leaves a run without a verdict, because the server that was not reached may have its data.
+type foreignServerError struct{ address string }
+
+func (e foreignServerError) Error() string {
+	return fmt.Sprintf("a statement makes holdfast's PostgreSQL connect to %s, which was refused. "+
+		"For the test, replace the foreign table, dblink call or subscription with a local table", e.address)
+}
+
+func (foreignServerError) Unwrap() error { return errors.ErrUnsupported }
 
 // setManagedClock advances the server's clock to the present.
 func (n *Network) setManagedClock() {

@@ -168,7 +168,16 @@ func (tcpConn) SetDeadline(time.Time) error { return nil }
 func (tcpConn) RemoteAddr() net.Addr        { return &net.TCPAddr{Port: 5432} }
 
 // runManaged makes one run, in which all sessions log in with a URL.
-func runManaged(t *testing.T, n *Network, url string, sessions [][]step) (results [][]string) {
+func runManaged(t *testing.T, n *Network, url string, sessions [][]step) [][]string {
+	results, err := tryManaged(t, n, url, sessions)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return results
+}
+
+// tryManaged is [runManaged] for a run that may fail.
+func tryManaged(t *testing.T, n *Network, url string, sessions [][]step) (results [][]string, err error) {
 	config, err := pgconn.ParseConfig(url + "?sslmode=disable")
 	if err != nil {
 		t.Fatal(err)
@@ -182,11 +191,9 @@ func runManaged(t *testing.T, n *Network, url string, sessions [][]step) (result
 		results = runSessions(t, config, sessions)
 		time.Sleep(time.Minute) // pgconn closes a broken connection in the background
 	})
-	if _, _, err := n.Finish(); err != nil {
-		t.Fatal(err)
-	}
+	_, _, err = n.Finish()
 	n.ReviewClock(false)
-	return results
+	return results, err
 }
 
 const anyLogin = "postgres://shop:wrong@db.internal:5432/orders"

@@ -126,6 +126,8 @@ func (s *Server) start(ctx context.Context) error {
 	defer log.Close()
 	cmd := s.template.command(s.library, "postgres", args...)
 	cmd.Env, cmd.ExtraFiles = append(cmd.Env, "HOLDFAST_POSTGRES=1"), append(cmd.ExtraFiles, s.memory)
+	// Under a user ID without an account, dblink would otherwise fail before its connection is refused and recorded.
+	cmd.Env = append(cmd.Env, "PGUSER="+superuser)
 	cmd.Stderr = log
 	// On SIGQUIT the postmaster ends its children and frees its shared memory, which SIGKILL would leave behind.
 	if s.exited, err = child.Start(cmd, syscall.SIGQUIT); err != nil {

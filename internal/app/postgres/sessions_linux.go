@@ -15,6 +15,7 @@ type shared struct {
 	now             atomic.Int64
 	seed            uint64
 	loaded, started atomic.Uint32
+	refused         [256]byte
 	sessions        [512]slot
 }
 
@@ -41,6 +42,10 @@ func (s *shared) unmap() error { return unix.MunmapPtr(unsafe.Pointer(s), unsafe
 
 // SetTime sets the server's clock, which is frozen until the next call.
 func (s *Server) SetTime(now time.Time) { s.shared.now.Store(now.UnixMicro()) }
+
+// Refused returns the first address that a session has tried to reach since the reset, or "". The server can connect
+// to nothing.
+func (s *Server) Refused() string { return unix.ByteSliceToString(s.shared.refused[:]) }
 
 // State is what a session is doing.
 type State uint32

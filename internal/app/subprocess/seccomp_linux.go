@@ -50,7 +50,7 @@ func (t *filteredThread) forkExec(args []string, attr *syscall.ProcAttr) (pid in
 }
 
 // installFilter applies to the calling thread. Apart from connect, its rules are those of the
-// preload library's guard.c.
+// preload library's filter.c.
 func installFilter() (listener int, err error) {
 	const number, architecture, firstArgument = 0, 4, 16 // offsets in struct seccomp_data
 	load := func(offset uint32) unix.SockFilter {

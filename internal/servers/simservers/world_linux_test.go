@@ -55,6 +55,11 @@ func TestServerReachesNothingOutside(t *testing.T) {
 	defer listener.Close()
 	port := listener.Addr().(*net.TCPAddr).Port
 	inWorld(t, cluster.Single, 1, func(_ *simservers.World, c redis.UniversalClient) {
+		c.Set(context.Background(), "key", "value", 0)
+		err := c.Do(context.Background(), "MIGRATE", "localhost", port, "key", 0, 1000).Err()
+		if !redis.HasErrorPrefix(err, "IOERR") {
+			t.Errorf("MIGRATE returned %v", err)
+		}
 		if err := c.Do(context.Background(), "REPLICAOF", "127.0.0.1", port).Err(); err != nil {
 			t.Error(err)
 		}

@@ -1,16 +1,20 @@
 // The library for holdfast's own PostgreSQL server. The server's clock shows the time that holdfast has put into
 // shared memory, and its timers fire only when holdfast asks. A session that waits for a lock continues only when
 // holdfast resumes it, so that one session runs at a time. Process IDs and random numbers repeat in every run.
+// The server and its children can connect to nothing.
 //
 // internal/app/postgres/sessions_linux.go is the other end, and has the same layout and constants.
 #define _GNU_SOURCE
+#include "../filter.h"
 #include <dlfcn.h>
 #include <errno.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <netdb.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -19,6 +23,7 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -43,6 +48,7 @@ static struct {
 	_Atomic int64_t now;
 	uint64_t seed;
 	_Atomic uint32_t loaded, started;
+	char refused[256]; // the first address that a session has tried to reach
 	struct session sessions[MAX_SESSIONS];
 } *shared; // is null in initdb
 
@@ -59,6 +65,10 @@ enum { CLASS_LOCK = 3, CLASS_CLIENT = 6, CLASS_TIMEOUT = 9 };
 
 __attribute__((constructor)) static void attach(void) {
 	if (!getenv("HOLDFAST_POSTGRES") || !&my_wait_event_info) return;
+	if (!forbid_connections()) {
+		fputs("keeping it off the real network needs seccomp\n", stderr);
+		_exit(1);
+	}
 	void *memory = mmap(0, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED, SHARED_FD, 0);
 	if (memory == MAP_FAILED) return;
 	shared = memory;
@@ -79,14 +89,54 @@ int clock_gettime(clockid_t clock, struct timespec *t) {
 	return 0;
 }
 
-// glibc declares two parameters with types of its own.
+// glibc declares some parameters with types of its own.
 #ifdef __GLIBC__
 typedef __itimer_which_t timer_kind;
 #define SOCKET_ADDRESS __SOCKADDR_ARG
+#define PEER_ADDRESS __CONST_SOCKADDR_ARG
+#define ADDRESS_OF(peer) (peer).__sockaddr__
 #else
 typedef int timer_kind;
 #define SOCKET_ADDRESS struct sockaddr *restrict
+#define PEER_ADDRESS const struct sockaddr *
+#define ADDRESS_OF(peer) (peer)
 #endif
+
+// The filter refuses every connection. The next functions only record the address, because a program may swallow the
+// error, and its run must not pass then. The port is null for a Unix socket.
+static void record_refusal(const char *host, const char *port) {
+	if (!self || *shared->refused) return;
+	snprintf(shared->refused, sizeof shared->refused, "%s%s%s", host, port ? ":" : "", port ? port : "");
+}
+
+// A name cannot be resolved without a connection, so it would never get as far as connect.
+int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints, struct addrinfo **found) {
+	if (self && host && port) {
+		record_refusal(host, port);
+		return EAI_FAIL;
+	}
+	__typeof__(getaddrinfo) *real = dlsym(RTLD_NEXT, "getaddrinfo");
+	return real(host, port, hints, found);
+}
+
+static int is_own_address(int fd, const struct sockaddr *address, socklen_t size) {
+	struct sockaddr_storage own;
+	socklen_t own_size = sizeof own;
+	return syscall(SYS_getsockname, fd, &own, &own_size) == 0 && own_size == size && memcmp(&own, address, size) == 0;
+}
+
+int connect(int fd, PEER_ADDRESS peer, socklen_t size) {
+	const struct sockaddr *address = ADDRESS_OF(peer);
+	// Release 14 collects its statistics through a socket that is connected to itself.
+	if (is_own_address(fd, address, size)) return syscall(SYS_connect, fd, address, size, CONNECT_KEY);
+	char host[INET6_ADDRSTRLEN], port[sizeof "65535"];
+	if (address->sa_family == AF_UNIX) {
+		record_refusal(((const struct sockaddr_un *)address)->sun_path, 0);
+	} else if (!getnameinfo(address, size, host, sizeof host, port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV)) {
+		record_refusal(host, port);
+	}
+	return syscall(SYS_connect, fd, address, size, 0);
+}
 
 // All timeouts of a session share one alarm.
 int setitimer(timer_kind which, const struct itimerval *restrict timer, struct itimerval *restrict old) {

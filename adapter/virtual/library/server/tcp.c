@@ -1,5 +1,6 @@
 // TCP sockets in memory. Nothing here calls malloc, because a wait may begin inside it.
 #include "server.h"
+#include "../filter.h"
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -150,6 +151,10 @@ void tcp_close(struct tcp *s) {
 }
 
 // A server gets no IP socket from the kernel, so it can reach nothing outside the simulation.
+// The resolver, Unix sockets and the server's children bypass the functions below. A kernel without seccomp is
+// tolerated, because the server's own TCP connections are simulated in any case.
+__attribute__((constructor)) static void guard_server(void) { forbid_connections(); }
+
 int socket(int domain, int type, int protocol) {
 	if (!virtual() || domain == AF_UNIX) return told(KERNEL(SYS_socket, domain, type, protocol));
 	if (domain != AF_INET || (type & 0xff) != SOCK_STREAM) return told(-EAFNOSUPPORT);
