@@ -36,7 +36,7 @@ func TestLockExamples(t *testing.T) {
 func checkPythonFailures(p *project) {
 	p.write("test_more.py", readTestdata(p, "test_more.py"))
 	p.fails("pytest test_more.py -k async", `DEL orders .* test_more.py:16`, `SET orders .* test_more.py:13`, "HOLDFAST_ACCEPT=1 and commit known.json")
-	p.passes("HOLDFAST_ACCEPT=1 pytest test_more.py -k async && pytest test_more.py -k async")
+	p.passes("HOLDFAST_ACCEPT=1 pytest test_more.py -k async && pytest test_more.py -k async", "KNOWN  ")
 	p.passes("pytest test_more.py -k refused", "8 passed")
 	p.fails("HOLDFAST_ENGINE=no-such-engine pytest test_lock.py", "no engine is running", "1 failed")
 	p.write("engine", readTestdata(p, "engine.py"))

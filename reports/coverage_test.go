@@ -42,23 +42,3 @@ func TestCoverageIsInPlainWords(t *testing.T) {
 	}
 	golden.Check(t, "coverage.txt", all.String())
 }
-
-func TestEachOmissionIsPrintedOnce(t *testing.T) {
-	gate := &Gate{Cases: []Case{{
-		Omitted: []string{"key a", "key b", "key c", "probes", "a remark", "another remark", "of an older version"},
-		OmittedCodes: []judge.Reason{
-			"possible-lock", "possible-lock", "possible-lock", judge.ProbesOfPrograms, judge.RunRemark, judge.RunRemark,
-		},
-	}}}
-	gate.Settle()
-	var got []string
-	for _, gap := range gate.gaps() {
-		if gap.State == judge.Tolerated {
-			got = append(got, gap.Reason)
-		}
-	}
-	want := []string{"key a (and 2 more of this kind)", "a remark", "another remark", "of an older version"}
-	if !slices.Equal(got, want) || len(gate.NotTested) < len(gate.Cases[0].Omitted) {
-		t.Errorf("got %q, want %q; the result must keep all of %v", got, want, gate.NotTested)
-	}
-}

@@ -213,34 +213,14 @@ func (g *Gate) gaps() []judge.Gap {
 			all[i].Scenario += fmt.Sprintf(" and %d more", n)
 		}
 	}
-	return mergeCodes(mergeChecks(all))
-}
-
-// mergeCodes reduces an application's omissions to those on which its author can act, and to the first with each code.
-func mergeCodes(gaps []judge.Gap) []judge.Gap {
-	var all []judge.Gap
-	more := map[int]int{}
-	for _, gap := range gaps {
-		i := slices.IndexFunc(all, func(o judge.Gap) bool { return o.Lock == gap.Lock && o.Code == gap.Code })
-		switch {
-		case gap.Code == judge.ProbesOfPrograms:
-		case i < 0, gap.Code == "", gap.Code == judge.RunRemark:
-			all = append(all, gap)
-		default:
-			more[i]++
-		}
-	}
-	for i, n := range more {
-		all[i].Reason += fmt.Sprintf(" (and %d more of this kind)", n)
-	}
-	return all
+	return mergeChecks(all)
 }
 
 // mergeChecks reduces the tolerated gaps of one scenario to the first: a run in which little
 // happened leaves many checks with nothing to judge.
 func mergeChecks(gaps []judge.Gap) []judge.Gap {
 	var all []judge.Gap
-	more := map[int]int{}
+	more := map[int][]string{}
 	for _, gap := range gaps {
 		i := slices.IndexFunc(all, func(o judge.Gap) bool {
 			return o.Lock == gap.Lock && o.Scenario == gap.Scenario && o.Check != "" && o.State == judge.Tolerated
@@ -249,10 +229,10 @@ func mergeChecks(gaps []judge.Gap) []judge.Gap {
 			all = append(all, gap)
 			continue
 		}
-		more[i]++
+		more[i] = append(more[i], gap.Check)
 	}
-	for i, n := range more {
-		all[i].Check += " and " + text.Count(n, "more check")
+	for i, names := range more {
+		all[i].Check += " (also " + strings.Join(names, ", ") + ")"
 	}
 	return all
 }

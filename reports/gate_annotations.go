@@ -16,14 +16,21 @@ const maxAnnotations = 10
 
 // Annotations writes GitHub workflow commands: an error for each defect that fails the suite, a
 // warning for what is unknown, a suspicion and a tolerated availability issue, and a notice for a design
-// limit and for a baseline entry that has vanished.
+// limit and for a baseline entry that has vanished. One further notice lists what a pass has not tested.
 func (g *Gate) Annotations(w io.Writer) error {
 	var out []string
 	var errs, warnings, notices []annotation
+	var untested []string
 	for _, gap := range g.gaps() {
 		if gap.State == judge.New {
 			warnings = append(warnings, annotation{"warning", g.Suite.File, "holdfast: unknown, which is not a pass", g.describeGap(gap), ""})
+		} else {
+			untested = append(untested, line(g.describeGap(gap)))
 		}
+	}
+	if len(untested) > 0 && g.ExitCode == ExitExpected {
+		list := strings.Join(untested, "\n")
+		notices = append(notices, annotation{"notice", g.Suite.File, "holdfast: not tested", list, ""})
 	}
 	for _, d := range g.Defects {
 		file, line := g.locate(d)

@@ -1,7 +1,10 @@
 package reports
 
 import (
+	"fmt"
+	"io"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
@@ -17,7 +20,38 @@ func TestMergeChecks(t *testing.T) {
 	}) {
 		got = append(got, g.Scenario+": "+g.Check)
 	}
-	if want := []string{"a: exclusion and 1 more check", "a: assumptions", "b: lease"}; !slices.Equal(got, want) {
+	if want := []string{"a: exclusion (also lease)", "a: assumptions", "b: lease"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestPassPrintsEveryGap(t *testing.T) {
+	search := Case{
+		Run: new(judge.Conclude(Run{})), Omitted: []string{"the probes"},
+		OmittedCodes: []judge.Reason{"probes-of-programs"},
+	}
+	for i := range maxListed {
+		search.Omitted = append(search.Omitted, fmt.Sprintf("key %02d", i))
+		search.OmittedCodes = append(search.OmittedCodes, "possible-lock")
+	}
+	gate := &Gate{Cases: []Case{search}}
+	gate.Settle()
+	if gate.ExitCode != ExitExpected {
+		t.Fatalf("exit code %d", gate.ExitCode)
+	}
+	for format, write := range map[string]func(io.Writer) error{
+		"text":     func(w io.Writer) error { return gate.Text(w, TextOptions{}) },
+		"Markdown": func(w io.Writer) error { return gate.Markdown(w, 1<<20) },
+		"JUnit":    gate.JUnit, "JSON": gate.JSON, "annotations": gate.Annotations,
+	} {
+		var out strings.Builder
+		if err := write(&out); err != nil {
+			t.Fatal(err)
+		}
+		for _, gap := range search.Omitted {
+			if !strings.Contains(out.String(), gap) {
+				t.Errorf("%s lacks %q", format, gap)
+			}
+		}
 	}
 }

@@ -90,7 +90,7 @@ func (p *page) gateFooter(g *Gate) {
 	}
 	gaps := g.gaps()
 	for i, gap := range gaps {
-		if i == maxListed {
+		if i == maxListed && g.ExitCode != ExitExpected { // a pass is only as good as its list of gaps
 			p.labeled("NOT TESTED", "", fmt.Sprintf("and %d more", len(gaps)-i))
 			break
 		}

@@ -55,3 +55,13 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> Iterator[None]:
         report = outcome.get_result()  # type: ignore[attr-defined]
         if report.failed:
             report.longrepr = call.excinfo.getrepr(style="value", chain=False)
+
+
+def pytest_terminal_summary(terminalreporter: "pytest.TerminalReporter") -> None:
+    """Shows the reports of passes, because they list what was not tested. With -rP, pytest shows them itself."""
+    if terminalreporter.hasopt("P"):
+        return
+    for report in terminalreporter.getreports("passed"):
+        for _, text in report.get_sections("Captured holdfast"):
+            terminalreporter.write_sep("-", report.nodeid)
+            terminalreporter.write_line(text)
