@@ -10,7 +10,7 @@ import (
 )
 
 // Latest is the latest commit that users had before the first tag.
-const Latest = "c4b24ad1944011ed5857eb496a6ef618ba2187cd"
+const Latest = "598770d80636f2608192fe0cfb397b45d0fa63b1"
 
 // Extract copies a revision of the repository in dir into a directory.
 func Extract(dir, revision, into string) error {
