@@ -76,10 +76,14 @@ func (p *program) search(ctx context.Context, args []datadriven.CmdArg, head str
 	if err != nil {
 		return nil, err
 	}
-	verdict := "pass"
+	var failures []*finding.Finding
 	s.Replay = func(p *plan.Plan) string { return fmt.Sprint(p) }
-	s.Found = func(*finding.Finding) { verdict = "fail" }
+	s.Found = func(f *finding.Finding) { failures = append(failures, f) }
 	found, cases := s.Run(ctx, r)
+	verdict := "pass"
+	if slices.ContainsFunc(failures, func(f *finding.Finding) bool { return !f.IsSuspicion }) {
+		verdict = "fail"
+	}
 	for _, rule := range r.rules {
 		if !rule.isUsed {
 			r.err = errors.Join(r.err, fmt.Errorf("the search has no job that matches %s", rule.pattern))
@@ -99,7 +103,11 @@ func describeResult(verdict string, found []*finding.Finding, c judge.Case) []st
 	}
 	lines := []string{verdict}
 	for _, f := range found {
-		lines = append(lines, fmt.Sprintf("finding: %s (%s) in %s", f.Cause(), f.Violation().Severity, f.Plan))
+		line := fmt.Sprintf("finding: %s (%s) in %s", f.Cause(), f.Violation().Severity, f.Plan)
+		if f.IsSuspicion {
+			line = fmt.Sprintf("suspicion: %s in %s", f.Cause(), f.Plan)
+		}
+		lines = append(lines, line)
 	}
 	if c.Coverage.Quick && c.Coverage.Complete {
 		lines = append(lines, "quick, but complete")
@@ -123,14 +131,24 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 	flags.BoolVar(&s.First, "first", false, "")
 	flags.BoolVar(&s.Fenced, "fenced", false, "")
 	flags.BoolVar(&s.Limits, "show-limits", false, "")
+	flags.BoolVar(&s.Serial, "serial", false, "")
+	flags.BoolVar(&s.Deployment.Postgres, "postgres", false, "")
+	flags.StringVar(&s.Check, "check", "", "")
 	flags.StringVar(&s.Once, "once", "", "")
 	flags.StringVar(&s.Deployment.Server, "server", "", "")
 	flags.Func("lock-key", "", func(key string) error {
 		s.LockKeys = append(s.LockKeys, key)
 		return nil
 	})
-	flags.Func("program", "the name of the only program", func(name string) error {
-		s.Programs = map[string]options.Program{name: {Command: []string{name}}}
+	flags.Func("program", "the name of one program", func(name string) error {
+		if s.Programs == nil {
+			s.Programs = map[string]options.Program{}
+		}
+		s.Programs[name] = options.Program{Command: []string{name}}
+		return nil
+	})
+	flags.Func("command", "the command of all workers", func(name string) error {
+		s.Command = []string{name}
 		return nil
 	})
 	flags.Func("budget", "", func(text string) error {
@@ -160,8 +178,9 @@ type runner struct {
 	runs      map[string]string
 	rules     []*rule
 	interrupt func()
-	// listed has the jobs that match list.
+	// listed has the jobs that match list, and the distinct matches of parts.
 	list   *regexp.Regexp
+	parts  *regexp.Regexp
 	listed []string
 	err    error
 }
@@ -177,6 +196,8 @@ func (r *runner) read(s *search.Search, line string) (err error) {
 	switch name, value, _ := strings.Cut(line, ": "); name {
 	case "list":
 		r.list, err = regexp.Compile(value)
+	case "parts":
+		r.parts, err = regexp.Compile(value)
 	case "plan":
 		p, err = plan.Parse(value)
 		s.Only = &p
@@ -199,6 +220,11 @@ func (r *runner) match(job string) []string {
 	if r.list != nil && r.list.MatchString(job) {
 		r.listed = append(r.listed, "job: "+job)
 	}
+	if r.parts != nil && r.parts.MatchString(job) {
+		if line := "part: " + r.parts.FindString(job); !slices.Contains(r.listed, line) {
+			r.listed = append(r.listed, line)
+		}
+	}
 	for _, rule := range r.rules {
 		if isSpent := rule.isUsed && slices.Contains(rule.words, "once"); !isSpent && rule.pattern.MatchString(job) {
 			rule.isUsed = true
@@ -218,6 +244,7 @@ func describeJob(j search.Job) string {
 		{len(j.Experiment.Leases)+len(j.Experiment.Markers) > 0, "without expiry"},
 		{j.Experiment.Omitted != 0, "without fault"},
 		{j.Experiment.Reverses(), "reversed"}, {j.Experiment.BriefProbe, "briefly"},
+		{j.Experiment.IsSerial, "serially"}, {len(j.Experiment.Deletes) > 0, "without delete"},
 	} {
 		if mark.applies {
 			text += " " + mark.text
