@@ -1,0 +1,191 @@
+package model
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/holdfast-io/holdfast/tests/internal/generator/program"
+)
+
+// keyspace implements the commands of Redis that the programs use. Its times are Unix milliseconds.
+type keyspace struct {
+	now     func() int64
+	entries map[string]*entry
+	// versions counts the writes and expiries of each key, for WATCH.
+	versions map[string]int
+}
+
+// entry is a value of any type. An empty entry is a missing key.
+type entry struct {
+	// fields has the fields of a hash, or the members of a set with their scores. A string is the field "".
+	fields map[string]string
+	list   []string
+	expiry int64
+}
+
+func newKeyspace(now func() int64) *keyspace {
+	return &keyspace{now: now, entries: map[string]*entry{}, versions: map[string]int{}}
+}
+
+func (e *entry) size() int { return len(e.fields) + len(e.list) }
+
+func (e *entry) head() string {
+	if len(e.list) == 0 {
+		return ""
+	}
+	return e.list[0]
+}
+
+func (e *entry) add(field, amount string) string {
+	e.fields[field] = strconv.FormatInt(program.Number(e.fields[field])+program.Number(amount), 10)
+	return e.fields[field]
+}
+
+func (k *keyspace) lookup(key string) *entry {
+	e := k.entries[key]
+	isGone := e == nil || (e.expiry > 0 && (e.expiry < k.now() || e.size() == 0))
+	if isGone {
+		e = &entry{fields: map[string]string{}}
+		k.entries[key] = e
+		k.versions[key]++
+	}
+	return e
+}
+
+func (k *keyspace) version(key string) int {
+	k.lookup(key)
+	return k.versions[key]
+}
+
+// script runs a step atomically.
+func (k *keyspace) script(s program.Step, vars program.Vars) string {
+	// The program has no variables with these names.
+	vars["$clock"] = strconv.FormatInt(k.now(), 10)
+	vars["$clockend"] = strconv.FormatInt(k.now()+program.Number(vars["$ttl"]), 10)
+	k.run(s.First, vars)
+	if s.Test != "" && !s.Accepts(k.run(s.Test, vars), vars) {
+		return "0"
+	}
+	k.run(s.Then, vars)
+	return "1"
+}
+
+// run returns the reply to the last command.
+func (k *keyspace) run(commands string, vars program.Vars) (reply string) {
+	for _, words := range program.Expand(commands, vars.Value) {
+		reply = k.execute(words[0], words[1], words[2:])
+	}
+	return reply
+}
+
+func boolean(b bool) string {
+	if b {
+		return "1"
+	}
+	return "0"
+}
+
+func (k *keyspace) execute(verb, key string, args []string) string {
+	e := k.lookup(key)
+	switch verb {
+	case "GET":
+		return e.fields[""]
+	case "HGET", "ZSCORE":
+		return e.fields[args[0]]
+	case "SISMEMBER", "HEXISTS":
+		return boolean(e.fields[args[0]] != "")
+	case "EXISTS":
+		return boolean(e.size() > 0)
+	case "ZCARD", "SCARD", "LLEN":
+		return strconv.Itoa(e.size())
+	case "LINDEX":
+		return e.head()
+	case "DEL":
+		deleted := 0
+		for _, name := range append(args, key) {
+			deleted += min(k.lookup(name).size(), 1)
+			delete(k.entries, name)
+		}
+		return strconv.Itoa(deleted)
+	}
+	k.versions[key]++
+	return k.write(verb, e, args)
+}
+
+func (k *keyspace) write(verb string, e *entry, args []string) string {
+	switch verb {
+	case "SET":
+		return k.set(e, args[0], args[1:])
+	case "GETSET":
+		return k.set(e, args[0], []string{"GET"})
+	case "SETNX":
+		return boolean(k.set(e, args[0], []string{"NX"}) != "")
+	case "PEXPIRE":
+		e.expiry = k.now() + program.Number(args[0])
+		return boolean(e.size() > 0)
+	case "PEXPIREAT":
+		e.expiry = program.Number(args[0])
+		return boolean(e.size() > 0)
+	case "INCR":
+		return e.add("", "1")
+	case "INCRBY":
+		return e.add("", args[0])
+	case "HINCRBY":
+		return e.add(args[0], args[1])
+	case "ZINCRBY":
+		return e.add(args[1], args[0])
+	case "RPUSH":
+		e.list = append(e.list, args...)
+		return strconv.Itoa(e.size())
+	case "LPOP":
+		head := e.head()
+		e.list = e.list[min(e.size(), 1):]
+		return head
+	}
+	before := e.size()
+	e.changeMembers(verb, args)
+	return strconv.Itoa(max(e.size()-before, before-e.size()))
+}
+
+func (k *keyspace) set(e *entry, value string, options []string) (reply string) {
+	old := e.fields[""]
+	if old == "" || !slices.Contains(options, "NX") {
+		e.fields[""], e.expiry, reply = value, 0, "OK"
+		if i := slices.Index(options, "PX"); i >= 0 {
+			e.expiry = k.now() + program.Number(options[i+1])
+		}
+		if i := slices.Index(options, "PXAT"); i >= 0 {
+			e.expiry = program.Number(options[i+1])
+		}
+	}
+	if slices.Contains(options, "GET") {
+		return old
+	}
+	return reply
+}
+
+// changeMembers runs a command whose reply is the number of members that it adds or removes.
+func (e *entry) changeMembers(verb string, args []string) {
+	switch verb {
+	case "HSET", "HSETNX":
+		for pair := range slices.Chunk(args, 2) {
+			if verb == "HSET" || e.fields[pair[0]] == "" {
+				e.fields[pair[0]] = pair[1]
+			}
+		}
+	case "ZADD":
+		e.fields[args[1]] = args[0]
+	case "SADD":
+		e.fields[args[0]] = "1"
+	case "HDEL", "ZREM", "SREM":
+		maps.DeleteFunc(e.fields, func(field, _ string) bool { return slices.Contains(args, field) })
+	case "ZREMRANGEBYSCORE":
+		limit := program.Number(args[1])
+		maps.DeleteFunc(e.fields, func(_, score string) bool { return program.Number(score) <= limit })
+	case "LREM":
+		e.list = slices.DeleteFunc(e.list, func(element string) bool { return element == args[1] })
+	default:
+		panic("model: there is no command " + verb)
+	}
+}

@@ -1,0 +1,150 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// The data is two accounts, "a" and "b", and a journal with an entry for each time that the work was done.
+
+type balances struct{ a, b int64 }
+
+// store has the requests for the data. "@" stands for the name of an account.
+type store struct{ get, set, decrement, addEntry, countEntries string }
+
+func redisStore(get, set, decrement string) store {
+	return store{get, set, decrement, "RPUSH $keylog done", "LLEN $keylog"}
+}
+
+// stores has the values of the dimension "store".
+var stores = map[string]store{
+	"string": redisStore("GET $key@", "SET $key@ $@", "INCRBY $key@ -1"),
+	"hash":   redisStore("HGET $keyall @", "HSET $keyall @ $@", "HINCRBY $keyall @ -1"),
+	"zset":   redisStore("ZSCORE $keyall @", "ZADD $keyall $@ @", "ZINCRBY $keyall -1 @"),
+	// Only a key that lasts for a day keeps the work from being done again. The invariant does not read it.
+	"marker": redisStore("EXISTS $keysent", "SET $keysent 1 PX 86400000", ""),
+}
+
+func (t *thread) store() store {
+	if t.Data == Postgres {
+		return store{SelectBalance, SetBalance, DecrementBalance, AddEntry, CountEntries}
+	}
+	return stores[t.Store]
+}
+
+// ForAccount returns a request for one account.
+func ForAccount(request, account string) string { return strings.ReplaceAll(request, "@", account) }
+
+// assignment returns the request that sets a balance.
+func (t *thread) assignment(account string, balance int64) string {
+	t.vars["$"+account] = decimal(balance)
+	return ForAccount(t.store().set, account)
+}
+
+func (t *thread) read() (balances, error) {
+	a, err := t.query(ForAccount(t.store().get, "a"))
+	if err != nil || t.Work != "transfer" {
+		return balances{a: Number(a)}, err
+	}
+	b, err := t.query(ForAccount(t.store().get, "b"))
+	return balances{Number(a), Number(b)}, err
+}
+
+// decide returns the writes, if there is anything to do.
+func (t *thread) decide(read balances) []string {
+	addEntry := t.store().addEntry
+	switch {
+	case t.Bug == unmarked:
+		return []string{addEntry}
+	case t.Work == "counter", t.Work == "once" && read.a == 0:
+		return []string{addEntry, t.assignment("a", read.a+1)}
+	case t.Work == "stock" && read.a > 0:
+		return []string{addEntry, ForAccount(t.store().decrement, "a")}
+	case t.Work == "transfer":
+		return []string{addEntry, t.assignment("a", read.a-1), t.assignment("b", read.b+1)}
+	}
+	return nil
+}
+
+// commit makes all writes or none. It is not safe to repeat.
+func (t *thread) commit(h *hold, writes []string) (err error) {
+	if t.Bug == tornWrite {
+		if _, err := t.do(writes[0]); err != nil {
+			return err
+		}
+		writes = writes[1:]
+	}
+	switch {
+	case t.Data != Redis:
+		err = t.transact(h, writes)
+	case t.Commit == "lua":
+		_, err = t.script(Step{Then: strings.Join(writes, ";")})
+	default:
+		_, err = t.do(strings.Join(writes, ";"))
+	}
+	return err
+}
+
+func (t *thread) transact(h *hold, statements []string) error {
+	for _, statement := range slices.Concat([]string{Begin}, statements, []string{Commit}) {
+		if t.hasLost(h) {
+			t.bestEffort(Rollback)
+			return errors.New("the lock is lost")
+		}
+		if _, err := t.do(statement); err != nil {
+			return err // the connection is closed, which ends the transaction
+		}
+	}
+	return nil
+}
+
+// initialBalance has the balance of the account "a" by the kind of work.
+var initialBalance = map[string]int64{"stock": 1, "transfer": 100}
+
+// Setup prepares the data. holdfast may repeat it to give later workers something to do.
+func (p *Process) Setup(h Host) error {
+	t := p.newThread(h)
+	if t.Bug == noExpiry && t.lock.seed != "" {
+		if _, err := t.separately(succeeds("SETNX seeded 1").then(t.lock.seed)); err != nil {
+			return err
+		}
+	}
+	if t.Life == Consumer {
+		if _, err := t.do("RPUSH $keyqueue order-1 order-2 order-3 order-4 order-5 order-6"); err != nil {
+			return err
+		}
+	}
+	if balance := initialBalance[t.Work]; balance > 0 {
+		_, err := t.do(t.assignment("a", balance))
+		return err
+	}
+	return nil
+}
+
+// Check is the invariant. It demands that the data is right, and not that all work is done.
+func (p *Process) Check(h Host) (err error) {
+	t := p.newThread(h)
+	var read balances
+	if t.Store != "marker" {
+		if read, err = t.read(); err != nil {
+			return err
+		}
+	}
+	count, err := t.query(t.store().countEntries)
+	if err != nil {
+		return err
+	}
+	entries, initial := Number(count), initialBalance[t.Work]
+	holds := map[string]bool{
+		"counter":  read.a == entries,
+		"once":     entries <= 1,
+		"stock":    read.a >= 0 && read.a+entries == initial,
+		"transfer": read.a+read.b == initial && read.b == entries,
+	}
+	if !holds[t.Work] {
+		return fmt.Errorf("a=%d b=%d journal=%d", read.a, read.b, entries)
+	}
+	return nil
+}

@@ -1,0 +1,207 @@
+// Package program interprets a [Spec] as a program that uses a lock. The same code runs under holdfast and in the
+// model, because it reaches servers and time only through a [Host].
+package program
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Spec describes a program and its test. It has a field for each of the [Dimensions], and is written as the values
+// that differ from their defaults: "bug=stale-read,lock=zset".
+type Spec struct {
+	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker   string
+	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work string
+}
+
+// Dimension is one way in which programs differ.
+type Dimension struct {
+	Name string
+	// Values begins with the default.
+	Values []string
+	// Neutral is true if the value must change neither the verdict nor the cause.
+	Neutral bool
+	field   func(*Spec) *string
+}
+
+// None is the default of the dimensions that add something to a program.
+const None = "none"
+
+// The values of the dimension "life", which is the program's role.
+const (
+	Job      = "job"
+	Endless  = "endless"
+	Service  = "service"
+	Consumer = "consumer"
+)
+
+// The values of the dimension "form", which is how the test names the program.
+const (
+	// Function is a Go function, as for holdfast.Check. A program that needs a database is a command instead.
+	Function = "function"
+	Command  = "command"
+	// Procfile has one line, and Sleeper has a second program that only sleeps.
+	Procfile = "procfile"
+	Sleeper  = "sleeper"
+)
+
+// The servers that can have the lock or the data.
+const (
+	Redis    = "redis"
+	Postgres = "postgres"
+)
+
+// Dimensions is sorted by name. docs/explanation/generated-programs.md describes the values.
+var Dimensions = []Dimension{
+	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
+	{"commit", []string{"multi", "lua"}, false, func(s *Spec) *string { return &s.Commit }},
+	{"data", []string{Redis, Postgres}, true, func(s *Spec) *string { return &s.Data }},
+	{"form", []string{Function, Command, Procfile, Sleeper}, true, func(s *Spec) *string { return &s.Form }},
+	{"lease", []string{"5s", "1s", "1m", "10m"}, true, func(s *Spec) *string { return &s.Lease }},
+	{"length", []string{"short", "instant", "long"}, false, func(s *Spec) *string { return &s.Length }},
+	{"life", []string{Job, Endless, Service, Consumer}, true, func(s *Spec) *string { return &s.Life }},
+	{"lock", namesOf(locks, "setnx"), true, func(s *Spec) *string { return &s.Lock }},
+	{"marker", namesOf(markers, None), true, func(s *Spec) *string { return &s.Marker }},
+	{"name", []string{"lock:orders", "orders:busy", "tenant:42:owner"}, true, func(s *Spec) *string { return &s.Name }},
+	{"noise", namesOf(noises, None), true, func(s *Spec) *string { return &s.Noise }},
+	{"renew", []string{None, "watchdog", "inline"}, false, func(s *Spec) *string { return &s.Renew }},
+	{"retry", []string{None, "once", "backoff"}, true, func(s *Spec) *string { return &s.Retry }},
+	{"script", []string{"text", "digest"}, true, func(s *Spec) *string { return &s.Script }},
+	{"store", namesOf(stores, "string"), false, func(s *Spec) *string { return &s.Store }},
+	{"verify", []string{"no", "yes"}, false, func(s *Spec) *string { return &s.Verify }},
+	{"wait", []string{"skip", "poll", "timeout"}, false, func(s *Spec) *string { return &s.Wait }},
+	{"work", []string{"counter", "stock", "once", "transfer"}, false, func(s *Spec) *string { return &s.Work }},
+}
+
+// namesOf returns a default, followed by the other names of a table.
+func namesOf[V any](table map[string]V, first string) []string {
+	others := slices.DeleteFunc(slices.Sorted(maps.Keys(table)), func(name string) bool { return name == first })
+	return append([]string{first}, others...)
+}
+
+// Lookup returns the dimension with a name, or nil.
+func Lookup(name string) *Dimension {
+	i := slices.IndexFunc(Dimensions, func(d Dimension) bool { return d.Name == name })
+	if i < 0 {
+		return nil
+	}
+	return &Dimensions[i]
+}
+
+// Of returns a spec's values in the dimension. Only "noise" may have several, which a spec joins with "+".
+func (d Dimension) Of(s Spec) []string {
+	if d.Name == "noise" {
+		return strings.Split(s.Noise, "+")
+	}
+	return []string{*d.field(&s)}
+}
+
+// Set returns a copy of a spec with other values in the dimension.
+func (d Dimension) Set(s Spec, values ...string) Spec {
+	*d.field(&s) = strings.Join(values, "+")
+	return s
+}
+
+// Default returns the simplest correct program.
+func Default() (s Spec) {
+	for _, d := range Dimensions {
+		s = d.Set(s, d.Values[0])
+	}
+	return s
+}
+
+// Parse is the inverse of [Spec.String]. It accepts only valid specs.
+func Parse(text string) (Spec, error) {
+	s := Default()
+	for field := range strings.SplitSeq(text, ",") {
+		name, values, _ := strings.Cut(field, "=")
+		d := Lookup(name)
+		if d == nil {
+			return Spec{}, fmt.Errorf("%s: there is no dimension %q", text, name)
+		}
+		s = d.Set(s, values)
+		for _, value := range d.Of(s) {
+			if !slices.Contains(d.Values, value) {
+				return Spec{}, fmt.Errorf("%s: %s must be one of %s", text, name, strings.Join(d.Values, ", "))
+			}
+		}
+	}
+	if conflict := s.Conflict(); conflict != "" {
+		return Spec{}, fmt.Errorf("%s: %s", text, conflict)
+	}
+	return s, nil
+}
+
+func (s Spec) String() string {
+	var fields []string
+	for _, d := range Dimensions {
+		if value := *d.field(&s); value != d.Values[0] || d.Name == "bug" {
+			fields = append(fields, d.Name+"="+value)
+		}
+	}
+	return strings.Join(fields, ",")
+}
+
+// Base returns the program of which s is a variant. It has the default in each neutral dimension.
+func (s Spec) Base() Spec {
+	for _, d := range Dimensions {
+		if d.Neutral {
+			s = d.Set(s, d.Values[0])
+		}
+	}
+	return s
+}
+
+// Conflict returns why the values of a spec do not go together, or "" if it is valid.
+func (s Spec) Conflict() string {
+	l := locks[s.Lock]
+	outlastsLease := s.Length == "long" && s.Renew == None
+	usesLease := s.Renew != None || s.verifies() || s.Length == "long"
+	fits := Bugs[s.Bug].fits
+	switch {
+	case outlastsLease != (s.Bug == shortLease):
+		return "long work without renewal is the bug short-lease"
+	case s.Loops() && s.TTL() > time.Minute:
+		return "holdfast pauses a program that never ends for five minutes at most"
+	case s.Store == "marker" && (s.Work != "once" || s.Data != Redis):
+		return "a marker can only record in Redis that the work was done once"
+	case l.endsWithSession && usesLease:
+		return "this lock has no lease"
+	case s.Retry != None && (l.endsWithSession || l.lacksToken):
+		return "a retry is not safe with this lock"
+	case fits != nil && !fits(s, l):
+		return "the program lacks the code that its bug changes"
+	}
+	return ""
+}
+
+// TTL returns the length of the lease. All other times of the program are multiples of it.
+func (s Spec) TTL() time.Duration {
+	ttl, _ := time.ParseDuration(s.Lease) // all values of the dimension are durations
+	return ttl
+}
+
+// WorkTime returns the time between the read and the write.
+func (s Spec) WorkTime() time.Duration {
+	switch s.Length {
+	case "short":
+		return s.TTL() / 10
+	case "long":
+		return s.TTL() * 3 / 2
+	}
+	return 0
+}
+
+// Loops reports whether the program works round after round until it is stopped.
+func (s Spec) Loops() bool { return s.Life == Endless || s.Life == Consumer }
+
+// NeedsDatabase reports whether the lock or the data is outside Redis.
+func (s Spec) NeedsDatabase() bool { return s.Data != Redis || s.LocksInDatabase() }
+
+// LocksInDatabase reports whether the lock is outside Redis.
+func (s Spec) LocksInDatabase() bool { return isSQL(locks[s.Lock].acquire.Test) }
+
+func (s Spec) verifies() bool { return s.Verify == "yes" }
