@@ -57,8 +57,9 @@ func TestAnInvariantInGoChecksWhatItRequests(t *testing.T) {
 		env.Redis.Incr(ctx, "metric")
 		return env.Redis.Incr(ctx, "balance").Err()
 	})
+	readBalance := func(ctx context.Context, env runner.Env) error { return env.Redis.Get(ctx, "balance").Err() }
 	for want, check := range map[string]runner.Func{
-		"balance":        func(ctx context.Context, env runner.Env) error { return env.Redis.Get(ctx, "balance").Err() },
+		"balance":        readBalance,
 		"metric balance": func(context.Context, runner.Env) error { return nil }, // it can only have read variables
 	} {
 		got := execute(t, runner.App{Worker: worker, Check: check}, "0s/1m", noLocks{})
