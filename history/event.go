@@ -301,6 +301,9 @@ type Server struct {
 	PTTL int64 `json:"pttl"`
 	// Value is the value of a fencing counter or other counter, which has no owner.
 	Value string `json:"value,omitempty"`
+	// Contents has the values or scores in a small key, if the world was asked for them. They may be secret, and
+	// are never stored.
+	Contents string `json:"-"`
 }
 
 // Pseudo commands of the server trace.

@@ -55,6 +55,9 @@ func (n *node) describe(client, key string) history.Server {
 		// that restarts with old data has keys that expired in the meantime.
 		ev.PTTL = max(0, at-now.UnixMilli())
 	}
+	if n.world.cfg.Contents {
+		n.addContents(&ev, client, key)
+	}
 	return ev
 }
 

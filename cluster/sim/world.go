@@ -41,6 +41,9 @@ type Config struct {
 	LockNames []string
 	// LockKeys are the locks' own keys, if known. Their values are tokens, even if they are numbers.
 	LockKeys []string
+	// Contents adds [history.Server.Contents] to the server trace. The simulated nodes then also report the
+	// members of a small list or set with a TTL as its owners.
+	Contents bool
 	// ReplicationLag is added to the latency between primary and replicas.
 	ReplicationLag time.Duration
 	// Fsync tracks the state needed to restart a node from its last fsync, at some cost in speed.

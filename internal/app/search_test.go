@@ -218,15 +218,19 @@ func searchShops(t *testing.T, cases []shopCase) {
 	}
 }
 
-// With two workers nobody can use a lock that was wrongly deleted: only the late write does harm.
+// With two workers nobody can use a lock that was wrongly deleted: only the late write does harm. The release is a
+// bug all the same, as it is in a run whose invariant holds.
 func TestAPausedHoldersWriteIsNotBlamedOnItsRelease(t *testing.T) {
 	plan, err := plan.Parse("0s,5.9s/1m/w1/pause-after/2/5.8s") // w1 writes and releases while w2 holds the lock
 	if err != nil {
 		t.Fatal(err)
 	}
 	findings, _ := runSearch(t, shop{plainDelete: true}.app(), search.Search{Options: options.Options{Workers: 2}, Only: &plan})
-	if len(findings) != 1 || findings[0].Violation().Kind != "paused-holder" {
-		t.Errorf("%d findings with the bugs %v, want only the limit paused-holder", len(findings), bugs(findings))
+	if len(findings) != 1 || findings[0].Violation().Kind != "foreign-release" {
+		t.Fatalf("%d findings with the bugs %v, want only foreign-release", len(findings), bugs(findings))
+	}
+	if summary := findings[0].Violation().Summary; !strings.Contains(summary, "design limit") {
+		t.Errorf("the release is blamed for the damage: %s", summary)
 	}
 }
 

@@ -39,7 +39,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	},
 	{
 		"long work is taken for a rejected renewal", "facts/lapse.go",
-		`case f.Rejection(h) != "":`, `case f.Rejection(h) == "":`, "the answer has changed",
+		`if f.Rejection(h) != "" {`, `if f.Rejection(h) == "" {`, "the answer has changed",
 	},
 	{
 		"a foreign release is only a limit", "causes/table.go",
@@ -47,7 +47,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 		"the bug is missed",
 	},
 	{
-		"a worker's own renewal is a foreign extension", "facts/grants.go",
+		"a worker's own renewal is a foreign extension", "facts/key_leases.go",
 		"case worker == h.Worker || !hasLease", "case !hasLease", "the foreign extensions are",
 	},
 	{

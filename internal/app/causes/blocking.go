@@ -55,7 +55,7 @@ func isOnlyChange(f *facts.Facts, h *facts.Hold) bool {
 // leftWithoutTTL applies if a lock that keeps everybody out has no expiry, not even in its value.
 func leftWithoutTTL(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
-		hasExpiryInValue := f.LockOf(h).TTL == 0 && len(f.Events[h.Acquire].Times) > 0
+		hasExpiryInValue := h.IsPassive || (f.LockOf(h).TTL == 0 && len(f.Events[h.Acquire].Times) > 0)
 		if !h.Persists || hasExpiryInValue {
 			continue
 		}

@@ -107,6 +107,8 @@ type Evidence struct {
 	// Experiment rules the cause out, so that the invariant must hold in a run with it. It is zero if no
 	// experiment can do that.
 	Experiment trace.Experiment
+	// StandsAlone is true if the run would fail for this cause even if the invariant held.
+	StandsAlone bool
 }
 
 // showing adds the read and the overwritten write of a lost update to the related events.

@@ -35,7 +35,7 @@ func clockAhead(f *facts.Facts) *Evidence {
 		})
 		if taken != nil {
 			evidence.Culprit = taken.End
-			if rest := f.LeaseEnd(taken) - taken.To; rest > 0 {
+			if rest := taken.LeaseEnd() - taken.To; rest > 0 {
 				evidence.Needs = "a clock that is over " + format.Approximately(rest) + " ahead"
 			}
 		}

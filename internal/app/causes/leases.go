@@ -107,27 +107,23 @@ func describeLapse(f *facts.Facts, l *facts.Lapse) *Evidence {
 		evidence = at(l.Event, "%s, after Redis had answered %s.", end, f.Rejection(l.Hold))
 	}
 	evidence.Related, evidence.Needs = []int{l.Acquire}, needs(f, l)
-	if l.Reason == facts.MarkerExpired && l.Ending == facts.Expired {
+	if l.Reason == facts.MarkerExpired {
 		return evidence.testedBy(trace.Experiment{Markers: []string{l.Key.Pattern}})
 	}
-	return evidence.testedBy(renewing(l.Hold))
+	return evidence.testedBy(renewing(f, l.Hold))
 }
 
-// renewing returns the experiment in which the lease of a hold does not end. There is none for a deadline in the
-// value of a key.
-func renewing(h *facts.Hold) trace.Experiment {
-	if h.Ending != facts.Expired {
-		return trace.Experiment{}
-	}
-	return trace.Experiment{Leases: []string{h.Key.Pattern}}
+// renewing returns the experiment in which the lease of a hold does not end.
+func renewing(f *facts.Facts, h *facts.Hold) trace.Experiment {
+	return trace.Experiment{Leases: f.KeysOfLease(h)}
 }
 
 // needs returns [Evidence.Needs] for a lapse.
 func needs(f *facts.Facts, l *facts.Lapse) string {
 	disturbance := map[facts.Reason]string{facts.HolderPaused: "a pause", facts.ReplyDelayed: "a call"}[l.Reason]
 	switch delay := f.MinimumDelay(l); {
-	case l.Reason == facts.MarkerExpired && f.LeaseEnd(l.Hold) > l.From:
-		return "a worker that comes over " + format.Approximately(f.LeaseEnd(l.Hold)-l.From) + " later"
+	case l.Reason == facts.MarkerExpired && l.LeaseEnd() > l.From:
+		return "a worker that comes over " + format.Approximately(l.LeaseEnd()-l.From) + " later"
 	case disturbance != "" && delay > 0:
 		return disturbance + " of over " + format.Approximately(delay)
 	}
@@ -144,7 +140,7 @@ func leaseEnd(h *facts.Hold) string {
 //	lease   |------------------|. . . . . . . .|
 func leaseShortened(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
-		if h.Store != facts.RedisKey || !h.ExpiredEarly() || f.LapseOf(h) == nil {
+		if h.Store == facts.RedisQuorum || !h.ExpiredEarly() || f.LapseOf(h) == nil {
 			continue
 		}
 		cut := slices.IndexFunc(f.Accesses, func(a trace.Access) bool {
@@ -199,7 +195,7 @@ func renewalAbandoned(f *facts.Facts) *Evidence {
 		}
 		work := f.AfterEnd(h, func(i int) bool { return f.NeedsLock(i) && !f.IsLocked(i) })
 		if work >= 0 && !triesToRenew(f, h, fault.Event, work) {
-			return at(work, "%s%s%s", leaseEnd(h), whileWorking, normallyRenewed).testedBy(renewing(h))
+			return at(work, "%s%s%s", leaseEnd(h), whileWorking, normallyRenewed).testedBy(renewing(f, h))
 		}
 	}
 	return nil
@@ -241,7 +237,7 @@ func lossIgnored(f *facts.Facts) *Evidence {
 		})
 		if write >= 0 {
 			const summary = "w%d asked about %s after it had expired, and then wrote all the same."
-			return at(write, summary, h.Worker, h.Key).testedBy(renewing(h))
+			return at(write, summary, h.Worker, h.Key).testedBy(renewing(f, h))
 		}
 	}
 	return nil

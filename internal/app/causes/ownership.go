@@ -24,24 +24,28 @@ func holdersAreUncertain(f *facts.Facts) bool {
 //	w3                             acquire         write
 func foreignRelease(f *facts.Facts) *Evidence {
 	for _, h := range f.Holds {
-		request := removal(h)
-		switch {
-		case request < 0 || !f.Outlives(h) || f.LockOf(h).HandedOver:
-		case h.IsClaim(): // no experiment tests this, so the release must have let somebody in
-			if h.IsFollowed(f.Holds) {
-				return describeRemoval(f, h, request)
-			}
-		default:
-			withoutIt := trace.Experiment{Deletes: []trace.Hash{f.Events[request].Shape}}
-			return describeRemoval(f, h, request).testedBy(withoutIt)
+		request := removal(f, h)
+		if request < 0 || !f.Outlives(h) || f.LockOf(h).HandedOver {
+			continue
+		}
+		evidence := describeRemoval(f, h, request)
+		evidence.StandsAlone = f.IsProvenLock(h) && isDeletedInUse(f, h)
+		if canBeSpared := h.TTL > 0 && !h.IsPassive; canBeSpared {
+			return evidence.testedBy(trace.Experiment{Deletes: []trace.Hash{f.Events[request].Shape}})
+		}
+		if hasLetRivalIn := h.IsFollowed(f.Holds); hasLetRivalIn || evidence.StandsAlone {
+			return evidence
 		}
 	}
 	return nil
 }
 
 // removal returns the request with which another worker has deleted a hold's key or made it expire early, or -1.
-func removal(h *facts.Hold) int {
+func removal(f *facts.Facts, h *facts.Hold) int {
+	wasDisplaced := func(winner *facts.Hold) bool { return winner.End == h.Acquire && winner.Ending == facts.TakenOver }
 	switch {
+	case h.Ending == facts.Deleted && f.AnyHold(wasDisplaced) && staysOut(f, h.Acquire):
+		return -1 // the lock has remained the winner's
 	case h.Ending == facts.Deleted:
 		return h.End
 	case h.WasCutShort():
@@ -60,69 +64,21 @@ func describeRemoval(f *facts.Facts, h *facts.Hold, request int) *Evidence {
 	return at(request, "w%d deleted %s while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
 }
 
-// deletedInUse applies if a worker that competes for a lock removes it while its holder relies on
-// it. Taking over from a holder that was held up is allowed.
+// deletedInUse applies if a worker that competes for a lock removes it while its holder relies on it.
 //
 //	w1   acquire                   release -> 0
 //	w2            refused  delete
 func deletedInUse(f *facts.Facts) *Evidence {
-	if holdersAreUncertain(f) {
-		return nil
-	}
-	for _, h := range f.Holds {
-		lock := f.LockOf(h)
-		request, isLate := removal(h), isReleasedLate(f, h)
-		if isLate {
-			request = h.End
-		}
-		if request < 0 || lock.HandedOver || !lock.Exclusive || !f.ReliesOn(h) {
-			continue
-		}
-		deleter := f.Events[request].Worker
-		takesOver := f.AnyHold(func(next *facts.Hold) bool {
-			return next.SameLock(h) && next.Worker == deleter && next.Acquire > request
-		})
-		competes := isLate || triedToAcquire(f, h, request)
-		breaksStaleLock := takesOver && wasEverDelayed(f, h)
-		if competes && !breaksStaleLock {
-			return describeRemoval(f, h, request)
-		}
+	if h := f.FindHold(func(h *facts.Hold) bool { return isDeletedInUse(f, h) }); h != nil {
+		return describeRemoval(f, h, removal(f, h))
 	}
 	return nil
 }
 
-// wasEverDelayed reports whether a holder was held up at any time before its hold ended.
-func wasEverDelayed(f *facts.Facts, h *facts.Hold) bool {
-	return f.DelayOf(h.Worker, trace.AnyEffect, 0, h.To) > 0
-}
-
-// triedToAcquire reports whether the worker of a request has asked for the lock of a hold before that request.
-func triedToAcquire(f *facts.Facts, h *facts.Hold, request int) bool {
-	worker := f.Events[request].Worker
-	if h.IsClaim() { // a job that is taken back only runs again, which its queue may allow
-		hasHeld := func(former *facts.Hold) bool { return former.Worker == worker && h.Follows(former) }
-		wasRefused := func(i int) bool { return i < request && f.Events[i].Worker == worker && f.LockAt(i) == h.Key }
-		return f.ClaimOf(h).IsReusable && (f.AnyHold(hasHeld) || slices.ContainsFunc(f.Refused, wasRefused))
-	}
-	return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
-		isEarlier := a.ByWorker() && a.Event < request
-		return isEarlier && a.Key == h.Key && f.Events[a.Event].Worker == worker && f.SameShape(a.Event, h.Acquire)
-	})
-}
-
-// isReleasedLate reports whether a lock without a TTL is deleted by its previous holder, which lost the lock
-// to a takeover while paused and releases it on resuming.
-//
-//	w1   acquire  paused ..............  delete
-//	w2                     takes over
-func isReleasedLate(f *facts.Facts, h *facts.Hold) bool {
-	if h.Ending != facts.TakenOver || !f.Events[h.End].Does(trace.Delete) || wasEverDelayed(f, h) {
-		return false
-	}
-	return f.AnyHold(func(former *facts.Hold) bool {
-		lostToHolder := h.Follows(former) && former.Ending == facts.TakenOver && f.WasPaused(former)
-		return lostToHolder && former.Worker == f.Events[h.End].Worker && f.NextAcquire(former) > h.To
-	})
+func isDeletedInUse(f *facts.Facts, h *facts.Hold) bool {
+	lock, request := f.LockOf(h), removal(f, h)
+	hasOneOwner := lock.Exclusive && !lock.HandedOver && !holdersAreUncertain(f)
+	return request >= 0 && hasOneOwner && f.ReliesOn(h) && f.HasCompeted(h, request)
 }
 
 // foreignExtension applies if a worker prolongs a lock that has another worker's token.
@@ -179,12 +135,29 @@ func overwritten(f *facts.Facts) *Evidence {
 	return nil
 }
 
-// isTakenWrongly reports whether the takeover of a hold came too early, and mattered.
+// joined applies if a worker adds itself to a lock that admits only one holder, because it has found the lock free
+// before that holder came.
+//
+//	w1   SCARD -> 0              SADD
+//	w2               SCARD -> 0        SADD
+func joined(f *facts.Facts) *Evidence {
+	first, second := overlappingHolds(f.Stored(), func(a, b *facts.Hold) bool {
+		look := f.PreviousRequest(b.Acquire)
+		hasLookedBefore := look != nil && look.At < a.From && slices.Contains(look.Objects, a.Key.Name)
+		return a.SameLock(b) && f.LockOf(a).RefusesSecond && hasLookedBefore
+	})
+	if first == nil {
+		return nil
+	}
+	return at(second.Acquire, "w%d added itself to %s while w%d held it.", second.Worker, first.Key, first.Worker)
+}
+
+// isTakenWrongly reports whether the takeover of a hold has mattered.
 func isTakenWrongly(f *facts.Facts, h *facts.Hold) bool {
 	lock := f.LockOf(h)
 	isExclusiveLease := f.IsKnownLock(h) && lock.IsLease() && !lock.Shared
 	isUncertain := holdersAreUncertain(f) || h.MayBeReleased()
-	if !isExclusiveLease || isUncertain || !f.Outlives(h) || !f.WasTakenEarly(h) {
+	if !isExclusiveLease || isUncertain || !f.Outlives(h) {
 		return false
 	}
 	goesOn := f.AfterEnd(h, func(i int) bool { return isGuardedWork(f, i) }) >= 0

@@ -9,3 +9,5 @@ import (
 func TestReports(t *testing.T) { textcase.Check(t, "testdata/reports", nil) }
 
 func TestLeasesInDatabases(t *testing.T) { textcase.Check(t, "testdata/databases", nil) }
+
+func TestFormsOfLeases(t *testing.T) { textcase.Check(t, "testdata/leases", nil) }

@@ -215,7 +215,7 @@ var table = []Cause{
 		FixIn: map[Store]string{
 			Database: "Claim the row with one UPDATE whose WHERE demands that it is free, and check the count of rows.",
 		},
-		rules: []rule{when(unchecked, stored(overwritten)), refines(Race, overwritten)},
+		rules: []rule{when(unchecked, stored(overwritten)), refines(Race, overwritten), refines(Race, joined)},
 	},
 	{
 		ID: "lock-ends-with-statement", Kind: Race, Severity: checks.Bug,

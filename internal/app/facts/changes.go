@@ -69,7 +69,7 @@ func (c *change) hasCutoff() bool {
 func (c *change) undoes(claim *change) bool { return c.removes || c.restoredColumn(claim) != "" }
 
 func (c *change) restoredColumn(claim *change) string {
-	if c.row == nil {
+	if c.row == nil || claim.row == nil {
 		return ""
 	}
 	for _, column := range c.row.Columns {

@@ -7,18 +7,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// A claim is a lock that a program keeps as data: in a row of a table, or as a member of a sorted set. No server ends
-// it. When its time is up, a rival may take it, and until then its holder may still renew or release it.
-
-// Timing is how a claim records its time.
-type Timing int
-
-// The timings.
-const (
-	Flag     Timing = iota // it has no time, and lasts until it is released
-	Stamp                  // it has the time at which it was made or renewed
-	Deadline               // it has the time at which it ends
-)
+// A claim is a lock that a program keeps as data: in a row of a table, or as a member of a sorted set.
+// Its lease is passive.
 
 // Claim describes how the workers claim the rows of a table, or the members of a sorted set. It names requests by
 // their [stepOf].
@@ -68,21 +58,6 @@ func (p *Profile) HasUntimedLease() bool {
 		}
 	}
 	return false
-}
-
-// RanOutAt returns when the lease of a hold ran out, and whether it did. A claim may last beyond that time, if nobody
-// takes it.
-func (h *Hold) RanOutAt() (_ time.Duration, ok bool) {
-	if h.IsClaim() && h.Ending == Released && len(h.Leases) > 0 {
-		return h.LastLease().To, h.LastLease().To < h.To
-	}
-	return h.To, h.Ending == Expired
-}
-
-// isOverdue reports whether a claim still stands at a time, although its lease has run out.
-func (h *Hold) isOverdue(at time.Duration) bool {
-	end := h.LeaseEndAt(at)
-	return h.IsClaim() && end != 0 && end <= at && at < h.stands
 }
 
 // competesForClaim reports whether two workers have asked for a claim that some worker has got.

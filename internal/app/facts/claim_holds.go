@@ -9,12 +9,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// A claim that runs out ends its hold only if another worker then takes it, or if its holder never comes back:
-//
-//	w1  claims until 5s ....... releases at 7s                      released at 7s
-//	w1  claims until 5s ......................... releases at 9s    expired at 5s
-//	w2                                claims at 7s
-
 // claimFinder follows the claims through the changes of a run. The run may be in progress.
 type claimFinder struct {
 	*Facts
@@ -34,7 +28,7 @@ func (f *Facts) addClaims(locks map[trace.Location]bool) {
 			n.apply(&claim, i)
 		}
 	}
-	last := f.Events[len(f.Events)-1].At
+	last := f.Events[len(f.Events)-1].End() + time.Nanosecond
 	for _, holds := range n.open {
 		for _, h := range holds {
 			if h.isOverdue(last) {
@@ -111,7 +105,7 @@ func (n *claimFinder) apply(claim *Claim, index int) {
 func (n *claimFinder) begin(claim *Claim, c *change, item trace.Location) {
 	h := &Hold{
 		Store: c.store, Location: item, Worker: c.Worker, Acquire: c.event, stored: c.event, End: -1,
-		From: c.at, To: trace.Forever, stands: trace.Forever, claim: c,
+		From: c.at, To: trace.Forever, stands: trace.Forever, claim: c, IsPassive: true,
 		isVague: c.store == LeaseRow && c.isVague && !claim.IsSingle,
 	}
 	if h.isVague {
@@ -122,25 +116,16 @@ func (n *claimFinder) begin(claim *Claim, c *change, item trace.Location) {
 		h.Key.Name += identity
 	}
 	if end, ok := claim.endOfLease(c); ok {
-		h.Leases = []Lease{{h.From, max(end, h.From+time.Millisecond)}}
-		h.TTL = max(end-h.From, trace.NoticeableDelay).Round(10 * time.Millisecond)
+		h.addLease(h.From, end)
 	}
 	n.Holds = append(n.Holds, h)
 	n.open[item.Key.Pattern] = append(n.open[item.Key.Pattern], h)
 }
 
 func (n *claimFinder) end(h *Hold, c *change, ending Ending) {
-	h.End, h.To, h.Ending, h.stands = c.event, c.at, ending, c.at
-	switch ending {
-	case Released:
+	h.finish(c.event, c.at, ending)
+	if ending == Released {
 		h.End, h.To = c.commit, max(n.Events[c.commit].At, h.From)
-	case Expired:
-		h.End, h.wasTaken = -1, true
-		if len(h.Leases) > 0 {
-			h.To = min(h.LastLease().To, c.at)
-		}
-	default:
-		h.wasTaken = true
 	}
 	n.open[h.Key.Pattern] = slices.DeleteFunc(n.open[h.Key.Pattern], func(other *Hold) bool { return other == h })
 }
@@ -177,9 +162,11 @@ func (n *claimFinder) goesOn(claim *Claim, index int) bool {
 }
 
 func (h *Hold) renew(claim *Claim, c *change) {
-	end, ok := claim.endOfLease(c)
-	if lease := (Lease{c.at, end}); ok && end > c.at && len(h.Leases) > 0 && lease.extends(h.LastLease()) {
-		h.Leases = append(h.Leases, lease)
+	if end, ok := claim.endOfLease(c); ok && len(h.Leases) > 0 {
+		h.addLease(c.at, end)
+		if c.row != nil {
+			h.shortenLease(c.at, end)
+		}
 	}
 }
 
@@ -215,6 +202,8 @@ func (n *claimFinder) interfere(claim *Claim, h *Hold, c *change) {
 		n.end(h, c, HandedBack)
 	case releases:
 		n.end(h, c, Deleted)
+	case claim.IsReusable && c.onlyRenews(h.claim) && n.renewsLostLease(c.event, h):
+		h.ExtendedBy = append(h.ExtendedBy, c.event)
 	}
 }
 

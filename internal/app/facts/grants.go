@@ -2,7 +2,6 @@ package facts
 
 import (
 	"slices"
-	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -40,6 +39,7 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 		}
 		state.holds = f.apply(a, worker, state.holds, state.holderTokens(a))
 	}
+	f.expireAbandoned()
 	return f
 }
 
@@ -47,7 +47,7 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 func (s *keyState) holderTokens(a *trace.Access) []string {
 	tokens := a.Tokens
 	if len(tokens) == 0 && a.Exists() {
-		tokens = []string{""} // a counter, a list or a set has one nameless holder
+		tokens = []string{""} // a counter, or a collection whose members are unknown, has one nameless holder
 	}
 	if !a.Verb.Has(trace.Read) {
 		wasFree := len(s.holds) == 0 && s.isZero
@@ -75,13 +75,13 @@ func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []stri
 	})
 	for _, h := range before {
 		renewsByNewValue := h.Worker == worker && len(added) > 0 && !slices.Contains(tokens, h.Token)
-		if renewsByNewValue {
+		if renewsByNewValue && !(h.isOverdue(a.At) && f.SameShape(a.Event, h.Acquire)) {
 			h.Token, h.stored, added = added[0], a.Event, added[1:]
 		}
 		if slices.Contains(tokens, h.Token) {
 			after = append(after, h)
 		} else {
-			h.End, h.To, h.Ending = a.Event, a.At, f.endingBy(h, a, worker)
+			h.finish(a.Event, a.At, f.endingBy(h, a, worker, len(added) > 0))
 		}
 	}
 	if worker == 0 {
@@ -90,18 +90,20 @@ func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []stri
 	for _, token := range added {
 		h := &Hold{
 			Location: a.Location, Worker: worker, Token: token, firstToken: token, stored: a.Event,
-			Acquire: a.Event, End: -1, From: a.At, To: trace.Forever,
+			Acquire: a.Event, End: -1, From: a.At, To: trace.Forever, stands: trace.Forever,
 		}
 		f.Holds = append(f.Holds, h)
 		after = append(after, h)
 	}
 	for _, h := range after {
-		h.shared = h.shared || len(after) > 1
-		h.observeExpiry(a, worker)
+		h.shared = h.shared || after[0].Acquire != after[len(after)-1].Acquire
+		f.observeExpiry(h, a, worker)
 	}
 	own := slices.IndexFunc(after, func(h *Hold) bool { return h.Worker == worker })
-	if own >= 0 {
-		after[own].extend(a)
+	for _, h := range after {
+		if own >= 0 && h.Acquire == after[own].Acquire { // a hash may name its owner in several fields
+			f.observeLease(h, a)
+		}
 	}
 	findsTaken := len(after) > 0 && len(added) == 0
 	if findsTaken && (own < 0 || f.repeatsInVain(a.Event, after[own])) {
@@ -118,23 +120,6 @@ func (f *Facts) repeatsInVain(event int, h *Hold) bool {
 	return isRepeat && again.Reply != first.Reply
 }
 
-// endingBy classifies the access that has removed a hold's token.
-func (f *Facts) endingBy(h *Hold, a *trace.Access, worker int) Ending {
-	switch {
-	case a.Verb.Has(trace.Expired):
-		return Expired
-	case worker == 0:
-		return Lost
-	case worker == h.Worker:
-		return Released
-	case !a.Exists() && f.presentsToken(a.Event, h):
-		return HandedBack
-	case !a.Exists() && h.TTL > 0 && !a.Verb.Has(trace.SortedSet):
-		return Deleted
-	}
-	return TakenOver
-}
-
 // presentsToken reports whether a script gets a value with which a hold was acquired. A value that the script's
 // worker has used in its own attempts does not identify the hold.
 func (f *Facts) presentsToken(request int, h *Hold) bool {
@@ -144,42 +129,4 @@ func (f *Facts) presentsToken(request int, h *Hold) bool {
 			return e.Worker == script.Worker && e.Shape == acquire.Shape && slices.Contains(e.Arguments, value)
 		})
 	})
-}
-
-// extend records the lease that an access of the holder has left.
-func (h *Hold) extend(a *trace.Access) {
-	if a.PTTL <= 0 {
-		return
-	}
-	lease := Lease{a.At, a.Deadline()}
-	if len(h.Leases) > 0 && !lease.extends(h.LastLease()) {
-		return
-	}
-	h.Leases = append(h.Leases, lease)
-	if h.TTL == 0 {
-		h.TTL = lease.To - lease.From
-	}
-}
-
-// extends reports whether a lease ends later than the previous lease. Redis rounds a TTL to milliseconds, so
-// small gains are ignored. The tolerance grows from 2 to 10 ms with the time between the leases.
-func (l Lease) extends(previous Lease) bool {
-	tolerance := min(max((l.From-previous.From)/2, 2*time.Millisecond), 10*time.Millisecond)
-	return l.To >= previous.To+tolerance
-}
-
-// observeExpiry records the key's expiry after an access by any worker, and whether a worker other than the
-// holder has moved it. Only a plain command counts as such a change, because a waiter's script may
-// extend the key when it joins the lock's queue.
-func (h *Hold) observeExpiry(a *trace.Access, worker int) {
-	hasLease := h.TTL > 0 && !h.Persists && h.Token != ""
-	switch gain := a.Deadline() - h.expires; {
-	case worker == h.Worker || !hasLease || !a.Verb.Has(trace.Expire):
-	case gain > trace.BriefPause/2:
-		h.ExtendedBy = append(h.ExtendedBy, a.Event)
-	case gain < -trace.BriefPause:
-		h.ShortenedBy = append(h.ShortenedBy, a.Event)
-	}
-	h.Persists = a.PTTL == trace.Persistent
-	h.expires = a.Deadline()
 }

@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -27,9 +26,9 @@ type Ending int
 const (
 	StillHeld  Ending = iota
 	Released          // by its holder
-	Expired           // by the key's TTL, or by the time in a claim
-	TakenOver         // by another worker, as with locks that keep their expiry in the value
-	Deleted           // by another worker, although the key had a TTL
+	Expired           // its lease ran out
+	TakenOver         // by another worker that acquired the lock during the lease
+	Deleted           // by another worker that freed the lock during the lease
 	Lost              // in a failover
 	HandedBack        // by another worker that has got the holder's token
 	Dropped           // with the idle connection that held it
@@ -52,6 +51,8 @@ type Hold struct {
 	TTL time.Duration
 	// Leases has the grant and each renewal.
 	Leases []Lease
+	// IsPassive is true if the lease is a stored time, which no server enforces.
+	IsPassive bool
 	// Persists is true if the key had no TTL when it was last seen.
 	Persists bool
 	// ExtendedBy and ShortenedBy have the requests of other workers that have moved the hold's expiry.
@@ -67,19 +68,18 @@ type Hold struct {
 	// grants are the holds on individual servers that make up a hold of a quorum lock.
 	grants []*Hold
 
-	// claim is the change that has made a claim, and stands is when the claim was removed or replaced.
-	claim  *change
+	// stands is when the hold's record was removed or replaced. That may be after the end of a passive lease.
 	stands time.Duration
-	// wasTaken is true if another worker has ended the claim.
-	wasTaken bool
+	// timing and timeout describe the time that the holder has stored in a key, as in [Claim].
+	timing  Timing
+	timeout time.Duration
+	// claim is the change that has made a claim.
+	claim *change
 	// isVague is true for a claim of an unknown row, which may be the row of any other hold in its table.
 	isVague bool
 	// mayBeFree is true if the holder's latest update of an unreported row stored no time, as a release does.
 	mayBeFree bool
 }
-
-// Lease is a grant or a renewal.
-type Lease struct{ From, To time.Duration }
 
 // SameLock reports whether two holds are of the same lock.
 func (h *Hold) SameLock(other *Hold) bool { return h.Location == other.Location }
@@ -99,52 +99,6 @@ func ShareALock(a, b []*Hold) bool {
 
 func (h *Hold) mayBeSameLock(other *Hold) bool {
 	return h.SameLock(other) || (h.isVague && h.Key.Pattern == other.Key.Pattern)
-}
-
-// LastLease returns the grant or the latest renewal. The hold must have a lease.
-func (h *Hold) LastLease() Lease { return h.Leases[len(h.Leases)-1] }
-
-// IsRenewed reports whether the holder has extended its lease, other than as a part of acquiring it.
-func (h *Hold) IsRenewed() bool { return len(h.Leases) > 1 && h.LastLease().From-h.From > h.TTL/10 }
-
-// LeaseEndAt returns the end of the last lease that was granted before a time, or 0.
-func (h *Hold) LeaseEndAt(at time.Duration) (end time.Duration) {
-	for _, lease := range h.Leases {
-		if lease.From >= at {
-			break
-		}
-		end = lease.To
-	}
-	return end
-}
-
-// ExpiredEarly reports whether the key has expired well before the end of the holder's longest lease, so that
-// some request must have reduced its TTL.
-func (h *Hold) ExpiredEarly() bool {
-	return h.Ending == Expired && h.LeaseEndAt(h.To) >= h.To+trace.BriefPause
-}
-
-// WasCutShort reports whether another worker has made the key expire early.
-func (h *Hold) WasCutShort() bool { return h.ExpiredEarly() && len(h.ShortenedBy) > 0 }
-
-// Slack returns how long the holder could be suspended at a time without losing its lease.
-func (h *Hold) Slack(at time.Duration) time.Duration {
-	slack := h.TTL
-	for i, lease := range h.Leases {
-		next := h.To
-		if i+1 < len(h.Leases) {
-			next = h.Leases[i+1].From
-		}
-		if next >= at && next != trace.Forever {
-			slack = min(slack, lease.To-next)
-		}
-	}
-	return slack
-}
-
-// lastsUntil reports whether the hold has neither ended nor run out before a time.
-func (h *Hold) lastsUntil(at time.Duration) bool {
-	return h.To > at && cmp.Or(h.LeaseEndAt(at), trace.Forever) > at
 }
 
 // isQuick reports whether the holder has released the lock at once.

@@ -39,8 +39,8 @@ type Lapse struct {
 //	lease    |-------------------------|
 //	rival                                 acquire
 func (f *Facts) LapseOf(h *Hold) *Lapse {
-	leaseEnded := (h.Ending == Expired && !h.WasCutShort()) || (h.Ending == TakenOver && !f.WasTakenEarly(h))
-	if !leaseEnded || f.isMeantToExpire(h) || f.isHarmless(h) || f.isHarmlessClaim(h) {
+	leaseEnded := h.Ending == Expired && !h.WasCutShort()
+	if !leaseEnded || f.isMeantToExpire(h) || f.isHarmless(h) || f.isHarmlessOverrun(h) {
 		return nil
 	}
 	isFollowed := h.IsFollowed(f.Holds)
@@ -71,26 +71,23 @@ func (f *Facts) isHarmless(h *Hold) bool {
 	return isAfterDamage || slices.Contains(f.Experiment.Cleared, h.Key.Pattern)
 }
 
-// isHarmlessClaim reports whether the end of a claim explains nothing: nobody has taken it, or it is also lost
+// isHarmlessOverrun reports whether the end of a lease explains nothing: nobody has taken it, or it is also lost
 // without a fault and without harm, and no fault has hit its holder's work.
-func (f *Facts) isHarmlessClaim(h *Hold) bool {
-	if !h.wasTaken || !f.LockOf(h).Overruns || f.Calm {
-		return h.IsClaim() && !h.wasTaken
+func (f *Facts) isHarmlessOverrun(h *Hold) bool {
+	if !h.wasTaken() || !f.LockOf(h).Overruns || f.Calm {
+		return !h.wasTaken()
 	}
 	onlyWaitsInSweep := !f.Suffered(h.Worker, ^trace.SlowReply) && f.DelayedSweep() != nil
 	return onlyWaitsInSweep || !f.Suffered(h.Worker, trace.AnyEffect)
 }
 
-// delayDuring returns how long a holder was held up during its hold, in one of these ways. A deadline in a value
-// is computed before the acquire, so a delay up to the acquire also counts for a lock that was taken over,
-// and for a claim that has lost some of its time.
+// delayDuring returns how long a holder was held up during its hold, in one of these ways. A stored time is computed
+// before the acquire, so a delay up to the acquire also counts if the lease may have lost some of its length.
 func (f *Facts) delayDuring(h *Hold, effects trace.Effect) time.Duration {
-	from := h.From
-	if h.Ending == TakenOver {
-		from -= 2 * trace.ReplyTime
-	}
-	if h.IsClaim() && len(h.Leases) > 0 && h.TTL < f.LockOf(h).TTL-stampPrecision {
-		from = min(from, f.Events[h.Acquire].At) - 2*trace.ReplyTime
+	from, usual := h.From, f.LockOf(h).TTL
+	isShortened := h.IsPassive && h.TTL < usual-min(stampPrecision, usual/4)
+	if isShortened || h.timing == Stamp {
+		from = min(from, f.Events[h.Acquire].At) - trace.NoticeableDelay
 	}
 	return f.DelayOf(h.Worker, effects, from, h.To)
 }
@@ -111,7 +108,7 @@ func (f *Facts) mayHaveBeenHeldUp(h *Hold) bool {
 // MinimumDelay returns about how long the holder must be held up for the lapse to occur, or 0 if that is not
 // known. It is the rest of the lease, less the time that the holder would have needed anyway.
 func (f *Facts) MinimumDelay(l *Lapse) time.Duration {
-	end := f.LeaseEnd(l.Hold)
+	end := l.LeaseEnd()
 	rest := f.DelayOf(l.Worker, trace.Delayed, l.From, end)
 	if hasNoLateWork := l.Event <= l.Acquire; hasNoLateWork || f.LockOf(l.Hold).Renewed {
 		return rest
@@ -119,19 +116,6 @@ func (f *Facts) MinimumDelay(l *Lapse) time.Duration {
 	late := f.Events[l.Event].At
 	working := late - end - f.DelayOf(l.Worker, trace.Delayed, end, late)
 	return max(rest-working, 0)
-}
-
-// LeaseEnd returns when the lease of an ended hold was over: at its expiry, or at the latest time in its value.
-// The result is not after the hold's start if that is not known.
-func (f *Facts) LeaseEnd(h *Hold) time.Duration {
-	if h.Ending == Expired {
-		return h.To
-	}
-	if h.IsClaim() {
-		return max(h.LeaseEndAt(h.To), h.From)
-	}
-	latest := slices.Max(append([]int64{0}, f.Events[h.stored].Times...))
-	return max(time.UnixMilli(latest).Sub(f.TimeOfDay(0)), h.From)
 }
 
 // isMeantToExpire reports whether a hold's expiry is normal for its key, as it is for a throttle.
@@ -175,12 +159,9 @@ func (f *Facts) IsBackground(h *Hold, event int) bool {
 	return !f.IsChecked(event) && first < h.Acquire
 }
 
-// lapseWithoutDelay returns the lapse of a holder that nothing has held up, or nil.
+// lapseWithoutDelay returns the lapse of a holder that nothing has held up.
 func (f *Facts) lapseWithoutDelay(h *Hold, active int) *Lapse {
-	switch {
-	case h.Ending == TakenOver:
-		return nil
-	case f.Rejection(h) != "":
+	if f.Rejection(h) != "" {
 		return &Lapse{h, RenewalRejected, active}
 	}
 	return &Lapse{h, WorkTooLong, active}
@@ -239,47 +220,6 @@ func (f *Facts) LapseOfOtherKey() *Lapse {
 
 // WasPaused reports whether a holder was paused during its hold, or had to wait for its turn.
 func (f *Facts) WasPaused(h *Hold) bool { return f.delayDuring(h, trace.Paused) > 0 }
-
-// WasTakenEarly reports whether the lease of a hold that was [TakenOver] cannot have ended by then. An early
-// takeover is a bug, and any other is at worst a limit.
-//
-//	early   acquire  takeover                          no lease is that short
-//	early   acquire  paused ......  takeover  deadline
-//	early   acquire  running .....  takeover           the value has no deadline
-//	due     acquire  paused ......  takeover           the value has no deadline
-//	due     acquire  running .....  deadline  takeover
-func (f *Facts) WasTakenEarly(h *Hold) bool {
-	end := f.LeaseEnd(h)
-	deadlineHasPassed := end > h.From+trace.BriefPause && end <= h.To
-	mayBeOutdated := f.DelayOf(h.Worker, trace.Delayed, 0, h.From) > trace.BriefPause
-	wasTakenAtOnce := h.To-h.From < trace.BriefPause && !mayBeOutdated
-	switch {
-	case deadlineHasPassed:
-		return false
-	case wasTakenAtOnce, f.wasTakenUnseen(h), h.IsClaim():
-		return true
-	case f.Calm:
-		return false
-	}
-	wasHeldUp := f.delayDuring(h, trace.Delayed) > 0 || f.mayHaveBeenHeldUp(h)
-	times := f.Events[h.stored].Times
-	deadlineLayAhead := len(times) > 0 && time.UnixMilli(slices.Min(times)).After(f.TimeOfDay(h.To))
-	isAbandoned := !f.Outlives(h) && len(times) > 0
-	return deadlineLayAhead || !(wasHeldUp || isAbandoned)
-}
-
-// wasTakenUnseen reports whether a plain command has ended a hold, and its worker had last looked at the lock before
-// that hold began.
-//
-//	holder        acquire
-//	rival    GET           SET
-func (f *Facts) wasTakenUnseen(h *Hold) bool {
-	look := f.PreviousRequest(h.End)
-	if look == nil || !f.Events[h.End].Does(trace.Set|trace.Delete) {
-		return false
-	}
-	return look.At < h.From && slices.Contains(look.Objects, h.Key.Name)
-}
 
 // Rejection returns the error code of the holder's last request about its lock before the hold
 // ended, or "" if Redis accepted that request.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -56,6 +57,7 @@ func (l *Learner) Learn(t *trace.Trace) {
 			p.Checked[e.Site] = true
 		}
 	}
+	p.learnTimes(t)
 	l.runs = append(l.runs, t)
 	l.candidates.Workload = p.Workload
 	l.candidates.learnLocks(t)
@@ -136,7 +138,7 @@ func (p *Profile) learnClaimLocks(runs []*trace.Trace) {
 		for _, h := range f.HoldsIn(LeaseRow, SetMember) {
 			lock := f.LockOf(h)
 			lock.learn(f, h)
-			lock.Overruns = lock.Overruns || (h.wasTaken && f.Outlives(h) && !f.IsBroken())
+			lock.Overruns = lock.Overruns || (h.wasTaken() && f.Outlives(h) && !f.IsBroken())
 			// Only a claim that is renewed or released is recognized at all.
 			lock.Released, lock.Recurrences = lock.Released || !lock.Renewed, 0
 			p.Locks[h.Key.Pattern] = lock
@@ -167,13 +169,19 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	isOverdue := (h.Ending == Expired || h.Ending == Deleted) && f.AsksAfterLoss(h)
 	l.Example = cmp.Or(l.Example, format.Shorten(h.Key.Shown, format.RequestLength))
 	l.TTL = max(l.TTL, h.TTL)
+	if h.IsPassive {
+		l.Timing, l.Timeout = h.timing, h.timeout
+	}
 	l.Shared = l.Shared || h.shared
 	l.Released = l.Released || h.Ending == Released || h.Ending == HandedBack || isOverdue
 	l.Guard = max(l.Guard, f.guardOf(h))
 	l.Proof.learn(f, h)
 	l.Exclusive = l.Exclusive || slices.ContainsFunc(f.Refused, func(i int) bool {
-		return f.LockAt(i) == h.Key && (f.Events[i].Write || h.IsClaim())
+		return f.LockAt(i) == h.Key && (f.Events[i].Write || h.IsClaim() || f.isRefusedByLook(i, h))
 	})
+	l.RefusesSecond = l.RefusesSecond || (!h.shared && slices.ContainsFunc(f.Refused, func(i int) bool {
+		return i > h.Acquire && i < h.End && f.leadsToAcquire(i, h)
+	}))
 	if h.IsRenewed() && h.Ending != Expired {
 		l.Renewed = true
 	}
@@ -254,5 +262,29 @@ func (p *Profile) learnGuarded(t *trace.Trace) {
 			p.Repeatable[e.Site] = true
 		}
 		lastWorker[e.Site] = e.Worker
+	}
+}
+
+// isRefusedByLook reports whether a refused read is the first step of an acquire, as under WATCH.
+func (f *Facts) isRefusedByLook(read int, h *Hold) bool {
+	return h.Ending == Released && f.leadsToAcquire(read, h) && !f.fillsCache(h)
+}
+
+// learnTimes adds the TTLs and deadlines that a run sends. Any of them may be the lease of an unrecognized lock.
+func (p *Profile) learnTimes(t *trace.Trace) {
+	add := func(d time.Duration) {
+		if d > trace.BriefPause {
+			p.ShortestTime = min(d.Round(10*time.Millisecond), cmp.Or(p.ShortestTime, trace.Forever))
+		}
+	}
+	deadlines := map[trace.Location]time.Duration{}
+	for _, a := range t.Accesses {
+		if setsTTL := a.PTTL > 0 && a.Deadline() > deadlines[a.Location]+trace.BriefPause; setsTTL {
+			add(a.Deadline() - a.At)
+			deadlines[a.Location] = a.Deadline()
+		}
+	}
+	for _, d := range sentTimes(t) {
+		add(d)
 	}
 }

@@ -64,8 +64,8 @@ func showLapses(f *facts.Facts) (lines []string) {
 
 func showEarlyTakeovers(f *facts.Facts) (lines []string) {
 	for _, h := range f.Holds {
-		if h.Ending == facts.TakenOver {
-			lines = append(lines, fmt.Sprintf("taken early from w%d: %t", h.Worker, f.WasTakenEarly(h)))
+		if f.Successor(h) != nil {
+			lines = append(lines, fmt.Sprintf("taken early from w%d: %t", h.Worker, h.Ending == facts.TakenOver))
 		}
 	}
 	return lines

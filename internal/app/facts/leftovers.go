@@ -100,20 +100,28 @@ func LongestLease(t *trace.Trace) (longest time.Duration) {
 	for _, a := range t.Accesses {
 		longest = max(longest, time.Duration(a.PTTL)*time.Millisecond)
 	}
+	for _, d := range sentTimes(t) {
+		longest = max(longest, d)
+	}
+	return longest
+}
+
+// sentTimes returns how far ahead the deadlines in requests lie, and how far back their cutoffs.
+func sentTimes(t *trace.Trace) (times []time.Duration) {
 	for i := range t.Events {
 		e := &t.Events[i]
 		for _, deadline := range e.Times {
-			longest = max(longest, time.UnixMilli(deadline).Sub(t.TimeOfDay(e.At)))
+			times = append(times, t.TimeOf(trace.Value{Time: deadline})-e.At)
 		}
 		for _, m := range e.Moments {
-			if distance := t.When(e, m) - e.At; m.IsCutoff {
-				longest = max(longest, -distance)
-			} else {
-				longest = max(longest, distance)
+			distance := t.When(e, m) - e.At
+			if m.IsCutoff {
+				distance = -distance
 			}
+			times = append(times, distance)
 		}
 	}
-	return longest
+	return times
 }
 
 // Pools returns the keys from which workers take something and give it back, as with permits: the setup has filled

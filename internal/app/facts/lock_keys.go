@@ -24,8 +24,8 @@ func lockKeys(t *trace.Trace, p *Profile) (keys map[trace.Location]bool) {
 }
 
 // inferredKeys returns the keys that are set like locks. A key qualifies if a worker creates it with NX, creates
-// it with a TTL in a script, or creates it as a string and later deletes it. So does a key with the pattern
-// of a known lock.
+// it with a TTL in a script, or creates it as [mayBeAcquire] describes and later deletes it. So does a key with the
+// pattern of a known lock.
 func inferredKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 	keys := map[trace.Location]bool{}
 	exists := map[trace.Location]bool{}
@@ -43,7 +43,7 @@ func inferredKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 		switch {
 		case created && (a.Exclusive || isLeasedByScript || p.resemblesLock(a)):
 			keys[a.Location] = true
-		case created && a.Verb.Has(trace.Set|trace.Increment):
+		case created && mayBeAcquire(t, i):
 			creator[a.Location] = worker
 		case removed && creator[a.Location] == worker:
 			keys[a.Location] = true
@@ -82,8 +82,9 @@ func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
 	return keys
 }
 
-// addScriptedLocks adds the locks that a script creates without a TTL. Queues create such keys too, so the
-// script must succeed for one worker and fail for another, and the first worker must delete the key.
+// addScriptedLocks adds the keys that behave as locks, although a script creates them without a TTL. Queues create
+// such keys too, so the script must succeed for one worker and fail for another, and the first worker must delete the
+// key.
 func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 	exists := map[trace.Location]bool{}
 	grants := map[trace.Location]*trace.Event{}
@@ -97,9 +98,10 @@ func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 			continue
 		}
 		e, grant := &t.Events[a.Event], grants[key]
-		storesToken := a.Verb.Has(trace.Script) && a.PTTL == trace.Persistent && len(a.Tokens) == 1
+		mayGrant := e.Got(trace.OK|trace.True) || (len(e.Objects) == 1 && a.Time != 0)
+		storesToken := a.Verb.Has(trace.Script) && len(a.Tokens) > 0
 		switch {
-		case created && storesToken && e.Got(trace.OK|trace.True):
+		case created && storesToken && mayGrant:
 			grants[key] = e
 			refused[key] = false
 		case grant == nil:
@@ -112,4 +114,24 @@ func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 			refused[key] = true
 		}
 	}
+}
+
+// mayBeAcquire reports whether an access creates its key as locks are created: as a string, with a TTL that follows at
+// once, or with a time right after its worker has found the key missing.
+func mayBeAcquire(t *trace.Trace, access int) bool {
+	const reach = 16 // accesses of other workers may lie in between
+	a := &t.Accesses[access]
+	if a.Verb.Has(trace.Set | trace.Increment) {
+		return true
+	}
+	if a.Verb.Has(trace.Script) { // a script that releases a lock may leave a signal for the waiters in another key
+		return a.PTTL > 0 && len(t.Events[a.Event].Objects) == 1
+	}
+	around := t.Accesses[max(access-reach, 0):min(access+reach, len(t.Accesses))]
+	return slices.ContainsFunc(around, func(other trace.Access) bool {
+		isOwn := other.ByWorker() && t.Events[other.Event].Worker == t.Events[a.Event].Worker
+		isNear := other.Location == a.Location && (other.At-a.At).Abs() <= trace.ReplyTime
+		findsFree := other.Verb.Has(trace.Read) && !other.Exists() && a.Time != 0
+		return isOwn && isNear && (findsFree || other.PTTL > 0)
+	})
 }

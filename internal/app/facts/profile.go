@@ -39,6 +39,8 @@ type Profile struct {
 	// Repeatable has the sites at which several workers write in a run that passes.
 	Repeatable map[trace.Hash]bool
 
+	// ShortestTime is the shortest TTL, or distance to a deadline, that any worker has stored. It is 0 without any.
+	ShortestTime time.Duration `json:",omitempty"`
 	// Work is [Facts.WorkOf] for one worker alone.
 	Work int
 	// Needed is the number of workers that must do their work for the invariant to hold.
@@ -61,6 +63,9 @@ type Lock struct {
 	Example string
 	// TTL is 0 without an expiry.
 	TTL time.Duration
+	// Timing and Timeout describe a passive lease in a key, as in [Claim].
+	Timing  Timing        `json:",omitempty"`
+	Timeout time.Duration `json:",omitempty"`
 	// Released is false for a key that is left to expire, such as the marker of a job that has run.
 	Released bool
 	Renewed  bool
@@ -77,6 +82,8 @@ type Lock struct {
 	Conditional bool
 	// Shared is true if the lock has had several holders at once.
 	Shared bool
+	// RefusesSecond is true if it has refused a worker while it had only one holder.
+	RefusesSecond bool `json:",omitempty"`
 	Proof
 	// Guard is the most that any hold has guarded.
 	Guard Guard

@@ -29,8 +29,11 @@ func (p Proof) isLikely() bool { return p.Excludes || (p.Scripted && !p.Ignored)
 // IsKnownLock reports whether a hold's key may be judged as a lock: the user has declared it, or its use has
 // proven it. If the invariant is broken, any key may be blamed, because an experiment can test that.
 func (f *Facts) IsKnownLock(h *Hold) bool {
-	return f.IsDamaged() || len(f.Profile.Declared) > 0 || f.LockOf(h).Proven || h.Key.Pattern == f.assumed
+	return f.IsDamaged() || f.IsProvenLock(h) || h.Key.Pattern == f.assumed
 }
+
+// IsProvenLock reports whether a hold's key is a lock, whatever becomes of the invariant.
+func (f *Facts) IsProvenLock(h *Hold) bool { return len(f.Profile.Declared) > 0 || f.LockOf(h).Proven }
 
 // Assuming returns the facts as they would be if a key were known to be a lock.
 func (f *Facts) Assuming(key trace.Key) *Facts {
@@ -110,6 +113,31 @@ func (p *Proof) compare(f *Facts, h *Hold, work, rivalWork map[trace.Hash]int) {
 	if !p.Incidental && slices.ContainsFunc(shared, f.leadsToCheckedWork) {
 		p.Bypassed, p.Incidental = true, skips
 	}
+}
+
+// HasCompeted reports whether the worker of a request has held the lock of a hold before, or has asked for it in vain.
+// A job that is taken back from its worker only runs again, which its queue may allow, so it has no competitors.
+func (f *Facts) HasCompeted(h *Hold, request int) bool {
+	if h.IsClaim() && !f.ClaimOf(h).IsReusable {
+		return false
+	}
+	worker := f.Events[request].Worker
+	for i := range request {
+		if f.Events[i].Worker == worker && f.LockAt(i) == h.Key && f.leadsToAcquire(i, h) {
+			return true
+		}
+	}
+	return f.AnyHold(func(former *Hold) bool { return former.Worker == worker && h.Follows(former) })
+}
+
+// leadsToAcquire reports whether a request is like the acquire of a hold, or like the holder's last look before that.
+func (f *Facts) leadsToAcquire(request int, h *Hold) bool {
+	if claim := f.ClaimOf(h); claim.asks(&f.Events[request]) {
+		return true
+	}
+	look := neighbor(f.Trace, h.Acquire, h.Key.Name, -1)
+	isPrompt := look >= 0 && f.Events[h.Acquire].At-f.Events[look].End() <= trace.ReplyTime
+	return f.SameShape(request, h.Acquire) || (isPrompt && f.SameShape(request, look))
 }
 
 // isAttempt reports whether a refused request is one with which its worker asks for the lock of a hold, and not

@@ -149,7 +149,7 @@ func (q Quorum) holds(grants []*Hold) (holds []*Hold) {
 		} else {
 			h.grants = append(h.grants, grant)
 		}
-		h.End, h.To, h.Ending = last.End, last.To, last.Ending
+		h.End, h.To, h.Ending, h.stands = last.End, last.To, last.Ending, last.stands
 	}
 	for _, h := range holds {
 		h.Leases = q.leases(h)
@@ -214,7 +214,7 @@ func (f *Facts) IsAcknowledged(h *Hold) bool {
 // rest cannot form a majority.
 func (f *Facts) ProvesLoss(h *Hold, question int) bool {
 	if e := &f.Events[question]; h.Store == LeaseRow {
-		return h.wasTaken && isRefusedWrite(e) && e.End() >= h.stands
+		return h.wasTaken() && isRefusedWrite(e) && e.End() >= h.stands
 	}
 	if h.Store != RedisQuorum {
 		return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {
@@ -244,6 +244,6 @@ func (f *Facts) ProvesLoss(h *Hold, question int) bool {
 func (f *Facts) denies(h *Hold, a *trace.Access) bool {
 	succeeds := f.Events[a.Event].Got(trace.True | trace.OK)
 	seesTTL := a.Verb.Has(trace.TTL) && a.Exists()
-	seesOwnValue := a.Verb.Has(trace.Get) && slices.Contains(a.Tokens, h.Token)
+	seesOwnValue := a.At < h.stands || (a.Verb.Has(trace.Read) && slices.Contains(a.Tokens, h.Token))
 	return a.Key == h.Key && !succeeds && !seesTTL && !seesOwnValue
 }

@@ -222,7 +222,7 @@ func (l *Learner) roleAlone(pattern string) Role {
 	switch {
 	case u.consumed && !u.wanted:
 		return RolePayload
-	case u.exclusive && u.changed && !u.removed && lock.TTL == 0:
+	case u.exclusive && u.changed && !u.removed && (lock.TTL == 0 || lock.Timing != Flag):
 		return RoleData
 	case alwaysFillsCache && !isAlwaysLockedAndReleased:
 		return RoleCache

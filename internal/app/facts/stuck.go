@@ -8,7 +8,7 @@ import "slices"
 func (f *Facts) LeftBehind() *Hold {
 	return f.FindHold(func(h *Hold) bool {
 		lock := f.LockOf(h)
-		isUnreleased := h.TTL == 0 && lock.Released
+		isUnreleased := (h.TTL == 0 || (h.IsPassive && h.Persists)) && lock.Released
 		lacksUsualTTL := h.Persists && lock.TTL > 0 && !lock.Persists && !f.Calm
 		return h.Ending == StillHeld && !h.IsClaim() && !f.Exit(h.Worker).Stopped && (isUnreleased || lacksUsualTTL)
 	})

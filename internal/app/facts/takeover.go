@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -86,4 +87,16 @@ func (f *Facts) HasWaiterThroughPause() bool {
 		waits = waits || f.IsRefused(i)
 	}
 	return waits
+}
+
+// RivalsPeriod returns the longest time between two requests of one rival for the lock of a hold, or 0.
+func (f *Facts) RivalsPeriod(h *Hold) (period time.Duration) {
+	latest := map[int]time.Duration{}
+	for i := range f.Events {
+		if e := &f.Events[i]; e.Worker != h.Worker && f.LockAt(i).Pattern == h.Key.Pattern {
+			period = max(period, e.At-cmp.Or(latest[e.Worker], e.At))
+			latest[e.Worker] = e.At
+		}
+	}
+	return period
 }

@@ -61,20 +61,38 @@ func (w *Watcher) LeftBehind(t *trace.Trace) (acquire int, ok bool) {
 	return 0, false
 }
 
-// Endangers reports whether a request may take a claim whose time is up from another worker that still lives. Only the
-// claims of [trace.Experiment.Leases] count.
+// Endangers reports whether a request may take a lock whose time is up from another worker, although the run's
+// experiment keeps that lock.
 func (w *Watcher) Endangers(t *trace.Trace, e *trace.Event, now time.Duration, lives func(worker int) bool) bool {
 	f := w.examine(t)
 	return f.AnyHold(func(h *Hold) bool {
-		if !h.IsClaim() || h.stands != trace.Forever || !slices.Contains(t.Experiment.Leases, h.Key.Pattern) {
+		if h.stands != trace.Forever || h.Worker == e.Worker {
 			return false
 		}
-		claim := f.ClaimOf(h)
-		isUpdate := slices.Contains(claim.Updates, stepOf(e))
-		mayTake := claim.asks(e) || (slices.Contains(e.Objects, h.claim.object) && !isUpdate)
-		mayBeDue := len(h.Leases) == 0 || h.isOverdue(now+stampPrecision)
-		return h.Worker != e.Worker && mayTake && mayBeDue && lives(h.Worker)
+		isKeptLease := slices.Contains(t.Experiment.Leases, h.Key.Pattern) && lives(h.Worker)
+		isKeptMarker := slices.Contains(t.Experiment.Markers, h.Key.Pattern) && h.Persists
+		return (isKeptLease || isKeptMarker) && f.mayTake(e, h) && h.mayBeDue(now)
 	})
+}
+
+// mayTake reports whether a rival's request may lead to a takeover of a hold.
+func (f *Facts) mayTake(e *trace.Event, h *Hold) bool {
+	if !h.IsClaim() {
+		return slices.Contains(e.Objects, h.Key.Name) || e.Shape == f.Events[h.Acquire].Shape
+	}
+	claim := f.ClaimOf(h)
+	isUpdate := slices.Contains(claim.Updates, stepOf(e))
+	return claim.asks(e) || (slices.Contains(e.Objects, h.claim.object) && !isUpdate)
+}
+
+// mayBeDue reports whether a rival may find that the time of a hold is up, even if its key is renewed.
+func (h *Hold) mayBeDue(now time.Duration) bool {
+	hasUnknownEnd := len(h.Leases) == 0 || (h.timing == Stamp && h.timeout == 0)
+	if hasUnknownEnd {
+		return true
+	}
+	hasStoredEnd := h.IsPassive || h.timing != Flag
+	return hasStoredEnd && h.LastLease().To <= now+min(stampPrecision, h.TTL/2)
 }
 
 // IsLock reports whether a key is a known lock.

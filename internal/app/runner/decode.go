@@ -23,6 +23,8 @@ type decoder struct {
 	advisory    func(request string) string
 	// key decodes a key name in the form in which a server reports it.
 	key func(reported string) trace.Key
+	// storedTimes has the times of day in each key.
+	storedTimes map[trace.Location][]int64
 }
 
 func newDecoder(redact func(string) string) *decoder {
@@ -36,6 +38,7 @@ func newDecoder(redact func(string) string) *decoder {
 		tokens:          memoize(tokensIn),
 		advisory:        memoize(wire.AdvisoryArguments),
 		key:             memoize(func(reported string) trace.Key { return decodeKey(reported, redact) }),
+		storedTimes:     map[trace.Location][]int64{},
 	}
 }
 
@@ -188,4 +191,19 @@ func decodeKey(reported string, redact func(string) string) trace.Key {
 		key.Database, _ = strconv.Atoi(m[1]) // the pattern allows only digits
 	}
 	return key
+}
+
+// newTime returns the latest time of day in a key's contents that the key did not have before, or 0.
+func (d *decoder) newTime(key trace.Location, contents string) (latest int64) {
+	before, after := d.storedTimes[key], d.times(contents)
+	d.storedTimes[key] = after
+	for _, t := range after {
+		if !slices.Contains(before, t) {
+			latest = max(latest, t)
+		}
+	}
+	if latest == 0 && len(after) > len(before) { // two workers have stored the same time
+		return slices.Max(after)
+	}
+	return latest
 }

@@ -21,7 +21,7 @@ func withoutFaults(p plan.Plan, effects trace.Effect) plan.Plan {
 }
 
 // holdBack delays a request if the experiment demands that, and reports whether it has done so. The rivals of a holder
-// wait if its lease is in a row or a sorted set, because that is the program's own data, and cannot be renewed.
+// wait if its lease is a stored time, because that is the program's own data, and cannot be renewed.
 func (c *Client) holdBack(o *observation) bool {
 	const interval = 100 * time.Millisecond
 	r, reversal := c.run, c.Experiment.Reversal
@@ -42,9 +42,9 @@ func (c *Client) holdBack(o *observation) bool {
 	return true
 }
 
-// endangersLease reports whether a request may take over a claim that the experiment keeps.
+// endangersLease reports whether a request may take over a lease that the experiment keeps.
 func (r *run) endangersLease(o *observation) bool {
-	if len(r.setting.Experiment.Leases) == 0 || r.starting.Load() {
+	if len(r.setting.Experiment.Leases)+len(r.setting.Experiment.Markers) == 0 || r.starting.Load() {
 		return false
 	}
 	r.mu.Lock()

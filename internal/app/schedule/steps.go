@@ -157,7 +157,7 @@ func (r Run) leaseEnd(h *facts.Hold) (step, bool) {
 	}
 	what := fmt.Sprintf("%s's %s %s", r.Who(h.Acquire), h.Key, verb)
 	s := step{Step: checker.Step{T: int64(h.To), Who: redisLane, What: what}, weight: essential, event: -1, ends: h}
-	if h.IsClaim() {
+	if h.IsPassive || h.TTL == 0 {
 		s.What = fmt.Sprintf("%s's lease of %s runs out", r.Who(h.Acquire), h.Key)
 	}
 	if h.Store == facts.LeaseRow {

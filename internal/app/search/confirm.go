@@ -30,7 +30,8 @@ func (c *confirmer) consider(o *outcome) (err error) {
 
 // report confirms a finding and adds it, unless its cause is known.
 func (c *confirmer) report(f *finding.Finding) error {
-	if c.program.excuses(f) || !c.found.admit(f) {
+	isUnprovenLimit := c.evidence.limits[f.Cause()].isSet() && !c.found.counts(f)
+	if isUnprovenLimit || c.program.excuses(f) || !c.found.admit(f) {
 		return nil
 	}
 	confirmed, err := c.confirm(f)

@@ -1,6 +1,8 @@
 package search
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
@@ -33,8 +35,12 @@ func (c *confirmer) test(o *outcome, j Job) (*outcome, error) {
 		next.refuted = append(slices.Clone(last.refuted), last.kind())
 		chain, last = append(chain, next), next
 	}
-	// The first run that shows the final cause has the fewest changes.
 	final := chain[len(chain)-1]
+	if final.isLimit() && o.diagnosis.StandsAlone && !c.program.weighsDamage {
+		o.result().Violations[0].Summary += " The damage in this run has another cause, which is a design limit."
+		return o, nil
+	}
+	// The first run that shows the final cause has the fewest changes.
 	return chain[slices.IndexFunc(chain, final.hasSameCause)], nil
 }
 
@@ -57,6 +63,7 @@ func (c *confirmer) refute(o *outcome, j Job) (*outcome, error) {
 		c.noteUntested(o)
 		return nil, nil
 	case !trial.IsBroken():
+		c.evidence.limits.confirm(o.cause())
 		return c.clearMarker(o, j)
 	case trial.Experiment.Reverses() && trial.isLimit(): // the reversal's own delay may have ended a lease
 		return nil, nil
@@ -103,11 +110,31 @@ func (o *outcome) hasSameCause(other *outcome) bool {
 	return o.cause() == other.cause() && sameKeys && (sameLine || o.Experiment.Reverses())
 }
 
-// noteUntested remarks on a design limit that has an experiment, which did not test it.
+// noteUntested notes a design limit that no experiment has confirmed for a run.
 func (c *confirmer) noteUntested(o *outcome) {
-	if o.isLimit() && !o.diagnosis.Experiment.IsZero() {
+	if o.isLimit() {
 		c.evidence.omit(BehindLimit)
+		c.evidence.limits.doubt(o.cause(), because(UnprovenLimit, c.program.Replay(&o.plan)))
 	}
+}
+
+// limitProofs has the causes whose experiment was due. The reason is not set once any experiment has confirmed a cause.
+type limitProofs map[causes.ID]reason
+
+func (l limitProofs) confirm(cause causes.ID) { l[cause] = reason{} }
+
+func (l limitProofs) doubt(cause causes.ID, why reason) {
+	if _, isKnown := l[cause]; !isKnown {
+		l[cause] = why
+	}
+}
+
+// firstDoubt returns why some design limit may be a bug, or no reason.
+func (l limitProofs) firstDoubt() (why reason) {
+	for _, cause := range slices.Sorted(maps.Keys(l)) {
+		why = cmp.Or(why, l[cause])
+	}
+	return why
 }
 
 // notePossibleLocks remarks on the keys that would make a passing run fail if they were known to be locks.

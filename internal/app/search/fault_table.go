@@ -99,7 +99,7 @@ func delayApplies(n *planner, p point, l length) bool {
 		return false
 	case l == long:
 		fitsRun := delay <= n.workload().longestPause
-		return p.IsLocked(p.event) && fitsRun
+		return (p.IsLocked(p.event) || len(n.profile.Locks) == 0) && fitsRun
 	case l == brief:
 		return !p.IsRefused(p.event) && !p.IsFromFramework(p.event)
 	}
@@ -126,7 +126,7 @@ func beforeRequest(p point) plan.Fault {
 // arrivalsAtResume lets another worker hold the lock when a holder that was paused beyond its lease goes on.
 func arrivalsAtResume(n *planner, p point, l length, pause plan.Fault) (all [][]time.Duration) {
 	h := p.hold()
-	if l != long || h.Ending != facts.Released {
+	if l != long || h == nil || h.Ending != facts.Released {
 		return nil
 	}
 	middle := (h.From + h.To) / 2

@@ -61,7 +61,7 @@ func (d *driver) passesSerially(ctx context.Context, s Search, runner Runner, f 
 	s = s.withSerialRuns()
 	s.Fenced, s.Quick, s.First = f.Cause() == causes.RenewalStops, true, true
 	s.Only, s.Kinds, s.Shard, s.Shards = nil, nil, 0, 0
-	s.Saved = []SavedPlan{{Plan: f.Plan}}
+	s.Saved, s.weighsDamage = []SavedPlan{{Plan: f.Plan}}, true
 	test, _ := s.drive(ctx, runner, d.budget.tally)
 	d.budget.tally = test.budget.tally
 	passes := !test.found.hasFailed() && !whyUnknown(test.program, test.evidence, test.budget, test.found).isSet()

@@ -139,14 +139,19 @@ func (t tables) quickEnding(probes phase) []row {
 	d, p, w := t.driver, t.program, t.program.planner.workload()
 	orders := newOrderRuns(p, d, d.budget, d.found)
 	orders.shorten()
+	fencing := newOrderRuns(p, d, d.budget, d.found)
+	fencing.limit = min(fencing.limit, maxQuickExpiryOrders)
 	takeovers := takeoverRuns{p, d, &d.evidence.takeovers, quickTakeovers(p.points)}
 	return []row{
-		{phase: &sequels{planner: p.planner}, isEarly: true},
+		{phase: &sequels{planner: p.planner}, isEarly: true, quota: unshortened},
+		{phase: newRetimedPauses(maxQuickRetimings), quota: uncounted},
+		{phase: &waiters{program: p, lab: d, isQuick: true}, skip: !w.waitersGiveUp},
 		{phase: revisit{p, d}, skip: !w.hasReplicas},
 		{phase: takeovers, skip: !w.hasFixedStop, isEarly: true},
 		{phase: t.sweeps},
 		{phase: probes, isEarly: true},
 		{phase: calmOrders{orders}},
+		{phase: &expiryOrders{orderRuns: fencing}, skip: !p.Fenced, quota: uncounted},
 		{phase: startup{program: p, lab: d, found: d.found, isCalm: true}},
 		{phase: t.saved, skip: p.Accepted == nil, quota: uncounted},
 		{phase: phaseFunc(func() (result, error) { return d.endQuickSearch(t.single.quick(t.single.near)) })},
@@ -168,6 +173,7 @@ func (t tables) remainder() []row {
 		{phase: resume},
 		{phase: result{plans: others}},
 		{phase: late},
+		{phase: newRetimedPauses(maxNear)},
 		{phase: &timeoutPauses{p, d, timeouts{}}},
 		{phase: revisit{p, d}, skip: !w.hasReplicas || p.Quick},
 		{phase: takeoverRuns{p, d, &d.evidence.takeovers, p.points}, skip: !w.hasFixedStop},

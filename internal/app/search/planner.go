@@ -114,7 +114,7 @@ func (n *planner) clockPlans(points []point) (plans []plan.Plan) {
 			continue
 		}
 		paused := n.plansAt(r, p)[0]
-		offset := min(max(n.profile.Lease(), p.storedLease())*12/10, plan.MaxTime).Round(time.Second)
+		offset := min(max(n.profile.Lease(), p.lease())*12/10, plan.MaxTime).Round(time.Second)
 		clock := plan.Fault{Kind: plan.ClockAhead, Worker: rivalOf(paused), For: max(offset, time.Second)}
 		plans = append(plans, paused.WithFaults(clock, paused.Last()))
 	}

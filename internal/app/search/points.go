@@ -105,6 +105,8 @@ type class struct {
 	shape   trace.Hash
 	refused bool
 	action  facts.Action
+	// checksRelease separates the check before a release from an equal check before the work.
+	checksRelease bool
 	// victim is the worker whose lock the request removes.
 	victim int
 }
@@ -114,7 +116,7 @@ func (p point) class() class {
 	action, h := p.ActionAt(p.event)
 	c := class{line: e.Line, site: e.Site, refused: p.IsRefused(p.event), action: action}
 	if p.TouchesLock(p.event) {
-		c.shape = e.Shape
+		c.shape, c.checksRelease = e.Shape, p.checksRelease()
 	}
 	if action == facts.Removes {
 		c.victim = h.Worker
@@ -215,6 +217,9 @@ func (p point) hold() *facts.Hold {
 func (p point) lease() time.Duration {
 	if h := p.hold(); h != nil && h.TTL > 0 {
 		return h.TTL
+	}
+	if len(p.Profile.Locks) == 0 && p.Profile.Fenced {
+		return cmp.Or(p.Profile.ShortestTime, p.Profile.Lease())
 	}
 	return p.Profile.Lease()
 }
@@ -342,12 +347,17 @@ func (p point) lead() time.Duration {
 	return p.Events[p.Find(func(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() })].At
 }
 
-// storedLease returns the length of the lease that a holder has sent as a deadline in its acquire, or 0.
-func (p point) storedLease() (lease time.Duration) {
-	if h := p.hold(); h != nil {
-		for _, deadline := range p.Events[h.Acquire].Times {
-			lease = max(lease, time.UnixMilli(deadline).Sub(p.TimeOfDay(h.From)))
+// readsBeforeLock reports whether the request reads the invariant's data without a lock.
+func (p point) readsBeforeLock() bool {
+	return p.isUnlocked() && p.IsChecked(p.event) && !p.request().Works()
+}
+
+// longestHold returns the longest time for which any worker of the point's run holds a lock that it then releases.
+func (p point) longestHold() (longest time.Duration) {
+	for _, h := range p.Holds {
+		if h.Ending == facts.Released {
+			longest = max(longest, h.To-h.From)
 		}
 	}
-	return lease
+	return longest
 }

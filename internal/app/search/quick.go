@@ -3,6 +3,7 @@ package search
 import (
 	"slices"
 
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -10,11 +11,15 @@ import (
 // A quick search is the beginning of the full search. Its faults are the ones that have exposed the bugs of the
 // corpus, and each of its phases has a limit, so that a pass takes about 80 runs at most.
 const (
-	maxQuickCalmPlans = 12
-	maxQuickFaults    = 36
-	maxQuickSequels   = 2
-	maxQuickProbes    = 6
-	maxQuickOrders    = 6
+	maxQuickCalmPlans    = 12
+	maxQuickFaults       = 36
+	maxQuickExpiryOrders = 16
+	maxQuickRetimings    = 4
+	maxQuickSequels      = 2
+	maxQuickProbes       = 6
+	maxQuickOrders       = 6
+	// Requests that cannot affect the invariant get faults only up to this total.
+	maxQuickFaultsWithUnrelated = 30
 	// After maxUnsampledRuns, each further phase takes one step, with at most quickSampleSize plans.
 	maxUnsampledRuns = 56
 	quickSampleSize  = 2
@@ -50,7 +55,11 @@ var quickRounds = []quickRound{
 	{round{plan.LoseRequest, long}, point.tendsLock},
 	{round{plan.LoseRequest, short}, point.writesData},
 	{round{plan.LoseRequest, short}, point.precedesRelease},
+	{round{plan.LoseRequest, short}, point.acquires}, // the lock may fail open
+	{round{plan.LoseRequest, long}, point.renews},
 	{round{plan.PauseAfter, long}, point.leavesWork},
+	{round{plan.PauseAfter, long}, point.readsForWrite},
+	{round{plan.PauseAfter, long}, point.checksRelease},
 	{round{plan.PauseAfter, short}, point.acquires},
 	{round{plan.PauseAfter, short}, point.readsForWrite},
 	{round{plan.PauseAfter, short}, point.releasesEarly},
@@ -66,6 +75,7 @@ var quickRounds = []quickRound{
 
 // fencedRounds can show only design limits, so a quick search has them only if those fail the test.
 var fencedRounds = []quickRound{
+	{round{plan.PauseBefore, long}, point.writesData},
 	{round{plan.Failover, short}, point.acquires},
 	{round{plan.DropIdle, short}, point.isUnlocked},
 }
@@ -128,34 +138,61 @@ func (p point) precedesRelease() bool {
 	return h != nil && h.End >= 0 && p.nextInRedis() == &p.Events[h.End]
 }
 
+// checksRelease reports whether the request reads a lock that the next request releases.
+func (p point) checksRelease() bool {
+	return p.TouchesLock(p.event) && !p.request().Write && p.precedesRelease()
+}
+
 // isBookkeeping reports whether a request belongs to the loop around the work of a program that never ends.
 func (n *planner) isBookkeeping(p point) bool {
 	isUnrelated := p.remoteness() != aroundLock && !p.IsChecked(p.event)
 	return n.workload().hasFixedStop && isUnrelated && len(n.profile.Locks) > 0
 }
 
-// quickPlans returns the names of the plans with one fault that a quick search runs. If there are too many, the rounds
-// take turns, so that a large program gets every kind of fault at the points nearest to its locks.
+// quickPlans returns the names of the plans with one fault that a quick search runs. The requests that cannot affect
+// the invariant get only the places that the others leave.
 func (n *planner) quickPlans(points []point) map[string]bool {
+	var central, related, unrelated []point
+	isUnrelated := map[*facts.Facts]map[int]bool{}
+	for _, p := range points {
+		if isUnrelated[p.Facts] == nil {
+			isUnrelated[p.Facts] = p.UnrelatedRequests()
+		}
+		switch {
+		case n.isBookkeeping(p):
+		case isUnrelated[p.Facts][p.event] && !p.endsWork:
+			unrelated = append(unrelated, p)
+		case p.TouchesLock(p.event), p.IsChecked(p.event), p.endsWork, !n.profile.WritesChecked:
+			central = append(central, p)
+		default:
+			related = append(related, p)
+		}
+	}
+	names := map[string]bool{}
+	n.takeTurns(names, slices.Concat(central, related), maxQuickFaults)
+	n.takeTurns(names, unrelated, maxQuickFaultsWithUnrelated)
+	return names
+}
+
+// takeTurns adds the names of plans at some points, up to a limit. The rounds take turns, so that a large program gets
+// every kind of fault at its first points.
+func (n *planner) takeTurns(names map[string]bool, points []point, limit int) {
 	rounds := quickRounds
 	if n.profile.Fenced {
 		rounds = slices.Concat(rounds, fencedRounds)
 	}
-	points = slices.DeleteFunc(slices.Clone(points), n.isBookkeeping)
 	var queues [][]plan.Plan
 	for _, r := range rounds {
 		chosen := slices.DeleteFunc(slices.Clone(points), func(p point) bool { return !r.at(p) })
 		queues = append(queues, n.inRounds([]round{r.round}, chosen))
 	}
-	names := map[string]bool{}
-	for turn := range maxQuickFaults {
+	for turn := range limit {
 		for _, queue := range queues {
-			if turn < len(queue) && len(names) < maxQuickFaults {
+			if turn < len(queue) && len(names) < limit {
 				names[queue[turn].String()] = true
 			}
 		}
 	}
-	return names
 }
 
 // quickTakeovers returns the points at which a quick search lets a holder fail in a longer run: its first request,

@@ -35,6 +35,7 @@ const (
 	FaultsMissed     judge.Reason = "faults-missed"
 	NoTakeover       judge.Reason = "no-takeover"
 	UnjudgedFault    judge.Reason = "unjudged-fault"
+	UnprovenLimit    judge.Reason = "unproven-limit"
 	UnnamedServer    judge.Reason = "unnamed-server"
 	TwoClocks        judge.Reason = "two-clocks"
 	PlanStopsEarly   judge.Reason = "plan-stops-early"
@@ -154,6 +155,9 @@ var wording = map[judge.Reason]string{
 		"that they had made before. Check that the setup resets all data",
 	NoTakeover: "no other worker had the chance to take over from a failed holder, whose lease is %s. " +
 		"Use at least two workers. " + extensionAdvice,
+	UnprovenLimit: "the invariant breaks in a run that looks like a design limit, but no further run could confirm " +
+		"that, so it may be a bug. A check that demands finished work can prevent the confirmation. " +
+		"To see the steps, add --show-limits to: %s",
 	UnjudgedFault: "%s. The run is %s",
 	UnnamedServer: "%s. The program connects to %s, which was refused and may have its lock or its data. " +
 		"If it does not need that server, turn the connection off. %s",

@@ -82,7 +82,9 @@ func (n *planner) delay(p point, l length) time.Duration {
 	}
 	beyond += n.workload().workTime
 	if len(n.profile.Locks) == 0 {
-		slack, beyond = time.Second/2, 0
+		slack, beyond = n.delaysWithoutLock()
+	} else if p.readsBeforeLock() { // a rival needs the time for a whole hold
+		slack = max(slack, p.longestHold()*11/10)
 	}
 	switch {
 	case l == long:
@@ -93,4 +95,22 @@ func (n *planner) delay(p point, l length) time.Duration {
 		return trace.BriefPause
 	}
 	return 0
+}
+
+// delaysWithoutLock returns the delays of [planner.delay] if no lock is recognized. Any time that the program sends may
+// be a lease. No rule could excuse the end of that lease, so it is outlasted only if the data is fenced.
+func (n *planner) delaysWithoutLock() (slack, beyond time.Duration) {
+	const usual = time.Second / 2
+	lease, work := n.profile.ShortestTime, n.workload().workTime
+	if lease == 0 {
+		return usual, 0
+	}
+	if n.profile.Fenced {
+		beyond = lease*12/10 + work
+	}
+	slack = lease * 3 / 10 // a renewal may be due
+	if work > 0 && work < lease {
+		slack = (lease - work) * 9 / 10
+	}
+	return min(slack, minLongPause), beyond
 }

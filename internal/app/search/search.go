@@ -64,6 +64,8 @@ type Search struct {
 	log      *runLog
 	// excused are the failures of a search without an invariant that have turned out to be only suspicions.
 	excused []*finding.Finding
+	// weighsDamage is true in the search that asks whether a misuse does any damage beyond a design limit.
+	weighsDamage bool
 }
 
 // errStop ends a search early. The evidence or the budget has the reason.

@@ -19,6 +19,7 @@ type evidence struct {
 	figures   map[string]float64
 	coverage  judge.Coverage
 	takeovers takeovers
+	limits    limitProofs
 	untested  []reason
 	// unproven and doubt are the first of their kind in any [result].
 	unproven, doubt reason
@@ -37,7 +38,7 @@ type problem struct {
 
 func newEvidence(workers int, d deployment.Deployment) *evidence {
 	coverage := judge.Coverage{Workers: workers, Faults: map[string]int{}}
-	return &evidence{deployment: d, figures: map[string]float64{}, coverage: coverage}
+	return &evidence{deployment: d, figures: map[string]float64{}, coverage: coverage, limits: limitProofs{}}
 }
 
 func (e *evidence) add(r result) {
@@ -124,6 +125,8 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 		return p.planner.workload().whyNoLock(e.doubt, p.sample)
 	case e.doubt.isSet():
 		return e.doubt
+	case e.limits.firstDoubt().isSet() && !p.Fenced:
+		return e.limits.firstDoubt()
 	case e.figures[finding.FigureMatched] == 0:
 		return because(OnceUnmatched, p.sample)
 	case e.figures[finding.FigureChanged] == 0 && !p.unchecked:

@@ -71,6 +71,8 @@ type Access struct {
 	Fields []Hash `json:",omitempty"`
 	// PTTL is the key's remaining time in milliseconds afterwards, or [Persistent] or [Missing].
 	PTTL int64
+	// Time is the latest time of day that the command has stored in a small key, in Unix milliseconds, or 0.
+	Time int64 `json:",omitempty"`
 	// Exclusive is true if the command sets a key only if it does not exist.
 	Exclusive bool `json:",omitempty"`
 	// Zero is true if the key is a counter that is 0 afterwards.

@@ -11,7 +11,7 @@ import (
 type Experiment struct {
 	// Leases and Markers are the [Key.Pattern] values of keys that are renewed before they expire. A lease is
 	// renewed only while the worker that set it lives, because the lease of a dead worker would keep all other
-	// workers out, and so hide any bug. A lease in a row or a sorted set is kept by making the rivals wait.
+	// workers out, and so hide any bug. A lease that is a stored time is kept by making the rivals wait.
 	Leases  []string `json:",omitempty"`
 	Markers []string `json:",omitempty"`
 	// Cleared are the patterns of markers whose expiry another experiment has shown to be harmless by itself. They

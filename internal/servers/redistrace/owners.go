@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
+	"github.com/holdfast-io/holdfast/internal/text"
 )
 
 // owners assigns aliases to tokens: "c1#2" is the second token that c1 wrote to any node.
@@ -101,4 +102,12 @@ func (t *Trace) describe(id keyspace.ID, k *keyspace.Key, client string) (owner,
 		tokens[i] = t.owners.alias(token, client, t.WriterTimeout)
 	}
 	return strings.Join(tokens, ","), value
+}
+
+// contents returns the values or scores in a key, if the trace has contents.
+func (t *Trace) contents(k *keyspace.Key) string {
+	if !t.Contents || k == nil {
+		return ""
+	}
+	return text.JoinSmall(slices.AppendSeq([]string{k.Value}, maps.Values(k.Fields)))
 }

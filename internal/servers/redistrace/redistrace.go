@@ -29,6 +29,8 @@ type Trace struct {
 	WriterTimeout time.Duration
 	// NumericTokens makes a number a token unless it was incremented, as in the built-in model.
 	NumericTokens bool
+	// Contents adds [history.Server.Contents] to the events.
+	Contents bool
 
 	owners   owners
 	keyNames cluster.KeyNames
@@ -89,7 +91,7 @@ func (n *Node) emit(c keyspace.Command, client string, id keyspace.ID, k *keyspa
 	owner, value := n.trace.describe(id, k, client)
 	n.source.Emit(history.Server{
 		Client: client, Cmd: c.Name, Key: n.trace.keyNames.Of(id.DB, id.Name), Reply: reply,
-		Owner: owner, PTTL: k.PTTL(c.Shown), Value: value,
+		Owner: owner, PTTL: k.PTTL(c.Shown), Value: value, Contents: n.trace.contents(k),
 	}, c.Shown, true)
 }
 

@@ -52,7 +52,10 @@ func (m *monitor) receive(data []byte) { m.received = append(m.received, data...
 func (*monitor) end()                  {}
 
 func (w *World) addNodes() {
-	w.trace.Trace = redistrace.Trace{LockNames: w.cfg.LockNames, LockKeys: w.cfg.LockKeys, Topology: w.cfg.Topology, NumericTokens: true}
+	w.trace.Trace = redistrace.Trace{
+		LockNames: w.cfg.LockNames, LockKeys: w.cfg.LockKeys, Topology: w.cfg.Topology,
+		NumericTokens: true, Contents: w.cfg.Contents,
+	}
 	w.trace.asked = map[string]bool{}
 	for i, s := range w.net.servers {
 		n := &node{server: s, world: w, senders: map[string]string{}}
