@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 )
 
 // Latest is the latest commit that users had before the first tag.
 const Latest = "598770d80636f2608192fe0cfb397b45d0fa63b1"
 
-// Extract copies a revision of the repository in dir into a directory.
+// Extract copies a revision of the repository in dir into a directory, without its symbolic links.
 func Extract(dir, revision, into string) error {
 	var stderr bytes.Buffer
 	cmd := exec.Command("git", "archive", "--format=zip", "-0", revision)
@@ -25,5 +26,7 @@ func Extract(dir, revision, into string) error {
 	if err != nil {
 		return err
 	}
+	// A zip.Reader cannot read links, and only test data has them.
+	files.File = slices.DeleteFunc(files.File, func(f *zip.File) bool { return f.Mode()&os.ModeSymlink != 0 })
 	return os.CopyFS(into, files)
 }

@@ -16,6 +16,9 @@ import (
 func TestCheck(t *testing.T) {
 	needs.Programs(t, "git")
 	dir := write(t, nil)
+	if err := os.Symlink("go.mod", filepath.Join(dir, "link")); err != nil {
+		t.Fatal(err)
+	}
 	git := exec.Command("sh", "-ec", "git init -q; git add .; git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm release")
 	git.Dir = dir
 	if out, err := git.CombinedOutput(); err != nil {
