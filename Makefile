@@ -20,13 +20,18 @@ ROUNDS ?= 1
 # The searches that it runs, as regular expressions for PROGRAM/SEARCH, such as (python|node)/(quick|full).
 SEARCHES ?= .
 ALL_TAGS = integration,realtime,long
+# The packages that decide an application's verdict, and the further packages whose quick tests use them.
+JUDGING = ./internal/app/facts ./internal/app/causes ./internal/app/search
+JUDGING_TESTS = ./internal/app ./internal/app/schedule ./internal/app/finding ./tests/applications
+# How many of their conditions may decide nothing in those tests. Lower it when the count falls, and never raise it.
+MAX_IDLE_CONDITIONS = 140
 
 ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
 WITH_DOCKER = ./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@"' sh
 endif
 
 .PHONY: test integration race realtime long compile check vet lint api check-tools bench bench-searches mutants
-.PHONY: screenshots site docs install-test-tools image build packages release clean help
+.PHONY: conditions screenshots site docs install-test-tools image build packages release clean help
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
@@ -63,6 +68,11 @@ lint: ## gofmt, and the linters and type checkers of the other languages
 
 api: ## fail if the public API is incompatible with the last release
 	@$(GO) run -C tools ./internal/cmd/apicheck -C ..
+
+# The traces of schema_upgrade are long, and take too much time when every operand is recorded.
+conditions: ## list the operands of && and || that decide nothing in the quick tests; fail if there are too many
+	@$(GO) run -C tools ./internal/cmd/conditions -C .. -max $(MAX_IDLE_CONDITIONS) -in '$(JUDGING)' -- \
+		-tags small -timeout 30m -skip /schema_upgrade $(JUDGING) $(JUDGING_TESTS)
 
 check-tools: ## the quick tests of the module ./tools, which take long to compile
 	@cd tools && GO=$(GO) ../scripts/go-test.sh -vet=off ./...
