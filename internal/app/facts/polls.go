@@ -7,15 +7,23 @@ type Polls struct {
 	facts *Facts
 	// findsKey has the requests after which a key that they use exists.
 	findsKey map[int]bool
+	// changesKey has the requests that have created or deleted a key.
+	changesKey map[int]bool
 }
 
 // Polls returns the answers for the run.
 func (f *Facts) Polls() Polls {
-	p := Polls{f, map[int]bool{}}
+	p := Polls{f, map[int]bool{}, map[int]bool{}}
+	exists := map[trace.Location]bool{}
 	for i := range f.Accesses {
-		if a := &f.Accesses[i]; a.Exists() {
+		a := &f.Accesses[i]
+		if a.Exists() {
 			p.findsKey[a.Event] = true
 		}
+		if a.Exists() != exists[a.Location] {
+			p.changesKey[a.Event] = true
+		}
+		exists[a.Location] = a.Exists()
 	}
 	return p
 }
@@ -29,7 +37,8 @@ func (p Polls) ChangesNothing(event int) bool {
 	case e.Kind.IsSQL():
 		return !e.Got(trace.Changed|trace.Failed) && !e.Does(trace.Define) && len(e.Written) == 0
 	case e.Kind == trace.Redis && e.Got(trace.False): // HSET also answers 0 if it overwrites a field
-		return !e.Write || !p.findsKey[event] || e.Verb == trace.Set
+		keepsValue := !p.findsKey[event] || e.Verb == trace.Set
+		return !e.Write || (keepsValue && !p.changesKey[event])
 	default:
 		return e.Does(trace.Read) && !e.Write
 	}
