@@ -47,11 +47,11 @@ func (f *Facts) LineOf(event int) string {
 }
 
 // NearestLine returns the source line of an event. Without one, it returns the line from which the same request
-// is made at other times, or else the line of the worker's latest acquire.
+// is made at other times, or else the line of the worker's latest acquire of a lock that concerns the invariant.
 func (f *Facts) NearestLine(event int) string {
 	line := cmp.Or(f.LineOf(event), f.lineOfEqualRequests(event))
 	for _, h := range slices.Backward(f.Holds) {
-		if h.Worker == f.Events[event].Worker && h.Acquire < event {
+		if h.Worker == f.Events[event].Worker && h.Acquire < event && !f.Profile.isUnrelated(h.Key) {
 			return cmp.Or(line, f.Events[h.Acquire].Line)
 		}
 	}
