@@ -15,7 +15,7 @@ func TestLeases(t *testing.T) {
 	textcase.Check(t, "testdata/leases", textcase.Views{
 		"leases": showLeases, "lapses": showLapses, "early": showEarlyTakeovers, "relies": showReliance,
 		"loss": showProofsOfLoss, "quorum": showQuorum, "recurs": showRecurrence, "takeover": showTakeover,
-		"waiter": showWaiter, "stops": showStops,
+		"waiter": showWaiter, "stops": showStops, "endangers": showEndangering,
 	})
 }
 

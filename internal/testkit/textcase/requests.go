@@ -164,17 +164,23 @@ func (r *reader) complete(e *trace.Event, s step, x exchange) {
 // execute applies a Redis request to the keys.
 func (r *reader) execute(s step, x exchange) error {
 	at, commands := s.at+transitTime, splitPipeline(x.request)
+	for i := range s.effects {
+		s.effects[i].state = r.expandTimes(s.effects[i].state)
+	}
 	changes := r.keys.executeExchange(at, s, x)
 	r.SetTime(at)
 	for _, c := range changes {
 		r.Access(c.server, c.report(at, s.worker))
 	}
 	isAssumedSet := len(s.effects) == 0 && len(commands) == 1 && len(changes) == 1 && commands[0][0] == "SET"
-	if isAssumedSet && x.reply == "OK" && changes[0].tokens != (key{}).after(commands[0], at).tokens {
+	if isAssumedSet && x.reply == "OK" && changes[0].tokens != valueOfSet(commands[0]) {
 		return fmt.Errorf("this cannot succeed, because the key has the value %q", changes[0].tokens)
 	}
 	return nil
 }
+
+// valueOfSet returns the value that a SET stores if its conditions hold.
+func valueOfSet(words []string) string { return key{}.after(words[:min(len(words), 3)], 0).tokens }
 
 // executeExchange is [keyspace.execute] for a step. A request that Redis rejects uses no key.
 func (keys keyspace) executeExchange(at time.Duration, s step, x exchange) []change {
