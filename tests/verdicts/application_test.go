@@ -17,19 +17,25 @@ import (
 
 var twinShard = flag.String("shard", "1/1", "the shard of its search that each fixed application gets")
 
-var planFlag = regexp.MustCompile(`(?m)^ +Replay: .* --plan '?([^' ]+)'? -- `)
+var planFlag = regexp.MustCompile(` --plan '?([^' ]+)`)
 
 // runApplication runs holdfast test with additional flags.
 func runApplication(t *testing.T, app known.App, flags ...string) outcome {
 	t.Helper()
+	return testApplication(t, app, slices.Concat(app.Flags, flags, []string{"--"}, app.Command))
+}
+
+// testApplication runs holdfast test in an application's directory, and with its server.
+func testApplication(t *testing.T, app known.App, args []string) outcome {
+	t.Helper()
+	flags := []string{"test", "--quiet", "--out", ""}
 	env, real := incidents.Prepare(t, root, app.Dir, app.Server)
 	dir := filepath.Join(root, app.Dir)
 	dependOn(t, filepath.Dir(dir), dir)
 	for _, url := range real {
 		flags = append(flags, "--real", url)
 	}
-	args := slices.Concat([]string{"test", "--quiet", "--out", ""}, app.Flags, flags, []string{"--"}, app.Command)
-	return command(t, dir, env, args...)
+	return command(t, dir, env, append(flags, args...)...)
 }
 
 // searchApplication runs the whole search, or for a bug up to its first finding.

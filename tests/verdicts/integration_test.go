@@ -56,3 +56,12 @@ func TestBugsFromScratch(t *testing.T) {
 		"lock/acquire leaves its key behind", "lock/taken over by a DEL", "lock/a renewer that is thought to be there",
 		"lock/a quorum sets what is missing", "lock/redislock with a lower threshold", "builtin/redsync-single", "application/raffle_draw")
 }
+
+func TestSampleOfForms(t *testing.T) {
+	all := load(t)
+	var sample table
+	for _, name := range []string{"raffle_draw", "raffle_draw-fixed", "standby_scheduler"} {
+		sample = append(sample, all.find(t, "application/"+name))
+	}
+	sample.each(t, func(t *testing.T, e known.Entry) { testForms(t, e, "command", "procfile", "sleeper", "poller") })
+}

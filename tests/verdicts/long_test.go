@@ -3,6 +3,8 @@
 package verdicts
 
 import (
+	"flag"
+	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/tests/internal/corpus"
@@ -17,3 +19,12 @@ func TestSearch(t *testing.T) {
 
 // TestMutantsWithAllSeeds runs the sound locks with more seeds than it takes to catch the mutants.
 func TestMutantsWithAllSeeds(t *testing.T) { testMutants(t, corpus.MutantSeeds) }
+
+var chosenForms = flag.String("forms", "command,procfile,sleeper", "the forms in which each application is tested")
+
+// TestForms tests every application in each of its forms.
+func TestForms(t *testing.T) {
+	load(t).of(known.Application).each(t, func(t *testing.T, e known.Entry) {
+		testForms(t, e, strings.Split(*chosenForms, ",")...)
+	})
+}
