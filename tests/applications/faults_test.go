@@ -56,7 +56,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	},
 	{
 		"a scheduler that never ends waits for ever", "causes/waiting.go",
-		"return f.Profile.Workload.Ends()", "return true", "is accused",
+		"!f.KeepsRunning(worker) && hadTime", "true || hadTime", "is accused",
 	},
 }
 

@@ -199,7 +199,7 @@ func useSameData(f *facts.Facts, a, b *facts.Hold, uses facts.Data) bool {
 //	w2                    acquire B             work
 func duplicateUnderDifferentLocks(f *facts.Facts) *Evidence {
 	first, second := f.Duplicate()
-	if first < 0 || f.Profile.Workload.Loops() {
+	if first < 0 || f.KeepsRunning(f.Events[first].Worker) {
 		return nil
 	}
 	a, b := f.HeldAt(first), f.HeldAt(second)

@@ -73,13 +73,13 @@ func recoversLate(f *facts.Facts) *Evidence {
 
 // blockedProbe describes the first probe. sequel is the format of a sentence about the later probe.
 func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
-	probe := f.Workers + 1
+	probe := f.Workers + 1 + s.Member
 	goal := "end without an error"
 	if s.Step != "" {
 		goal = `get to "` + s.Step + `"`
 	}
 	evidence := at(f.LastFault().Event, "w%d started when all leases had ended, and did not %s, "+
-		"as it does without the fault. %s", probe, goal, fmt.Sprintf(sequel, f.LaterProbe()))
+		"as it does without the fault. %s", probe, goal, fmt.Sprintf(sequel, f.LaterProbe()+s.Member))
 	evidence.Related = lastRequestOf(f, probe)
 	return evidence
 }

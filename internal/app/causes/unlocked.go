@@ -19,10 +19,11 @@ import (
 func writeWithoutLock(f *facts.Facts) *Evidence {
 	// A write that passing runs also make without the lock proves nothing if it may be background work, or
 	// if a retry explains the damage.
-	mayBeHarmless := f.Profile.Workload.Loops() || writeResent(f) != nil
+	isResent := writeResent(f) != nil
 	unrelated := f.UnrelatedRequests()
 	for i := range f.Events {
 		e := &f.Events[i]
+		mayBeHarmless := f.KeepsRunning(e.Worker) || isResent
 		isExcused := unrelated[i] || (mayBeHarmless && f.Profile.Unguarded[e.Site])
 		// The keys of a lock and of its data may be so alike that their requests have one site.
 		onlyAsksForLock := f.TouchesLock(i) && len(e.Objects) == 1 && !e.Does(trace.Script)

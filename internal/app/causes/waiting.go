@@ -13,19 +13,25 @@ import (
 
 // These rules explain workers that wait without end.
 
-// mustEnd reports whether workers are expected to exit, so that a worker which keeps running is stuck.
-func mustEnd(f *facts.Facts) bool { return f.Profile.Workload.Ends() }
+// isStuck reports whether a worker had to be stopped, although it is expected to exit. A run with a fixed stop may be
+// too short for every worker to have its turn.
+func isStuck(f *facts.Facts, worker int) bool {
+	p := f.Profile
+	hadTime := p.Workload.Ends() || f.Stop >= time.Duration(f.Workers)*(p.Duration+p.Lease())
+	mustEnd := !f.KeepsRunning(worker) && hadTime
+	return mustEnd && f.Exit(worker).Stopped
+}
 
 // waitsForever applies if, without a fault, a worker is still waiting for a lock at the end of a run,
 // although it exits when run alone and the run was long enough for every worker to get the lock.
 func waitsForever(f *facts.Facts) *Evidence {
 	hadNoFault := f.Calm || f.Ordered
-	if !hadNoFault || !mustEnd(f) || f.Workers < 2 {
+	if !hadNoFault || f.Workers < 2 {
 		return nil
 	}
 	for i := range slices.Backward(f.Events) {
 		e := &f.Events[i]
-		if !e.IsRequest() || !f.Exit(e.Worker).Stopped || e.End() != f.LastActive(e.Worker) {
+		if !e.IsRequest() || !isStuck(f, e.Worker) || e.End() != f.LastActive(e.Worker) {
 			continue
 		}
 		waitsInDatabase := e.Answered == 0 && f.Blocked && e.Kind != trace.Redis
@@ -49,7 +55,7 @@ func deadlock(f *facts.Facts) *Evidence {
 		switch {
 		case h.Ending == facts.Expired:
 			evidence = waitCycle(f, h, h.To, "a lease ended")
-		case h.Ending == facts.StillHeld && mustEnd(f) && f.Exit(h.Worker).Stopped:
+		case h.Ending == facts.StillHeld && isStuck(f, h.Worker):
 			evidence = waitCycle(f, h, f.Stop, "the run ended")
 		}
 		if evidence != nil {

@@ -6,6 +6,8 @@ package copies
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -54,8 +56,8 @@ type Runner struct {
 	}
 	// isCalibrated is true once [Runner.Calibrate] has begun, and hasCopied after the first run with a copy.
 	isCalibrated, hasCopied bool
-	// isDeployment is true once the workers are the replicas of programs.
-	isDeployment bool
+	// programs are those of the runs so far.
+	programs []string
 	// reportedSlowStart is true once the slow start of a worker has been reported.
 	reportedSlowStart bool
 }
@@ -91,8 +93,8 @@ func New(executor Executor, c Config) *Runner {
 
 // Run implements [search.Runner].
 func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
-	if becomesDeployment := b.Profile.Workload.IsMixed() && !r.isDeployment; becomesDeployment {
-		r.beginDeployment()
+	if programs := slices.Sorted(maps.Keys(b.Profile.Workload)); !slices.Equal(programs, r.programs) {
+		r.beginWith(programs)
 	}
 	batch := Batch{Profile: b.Profile, Deadline: b.Deadline, Done: b.Done}
 	for _, j := range b.Jobs {
@@ -117,9 +119,9 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	return traces
 }
 
-// beginDeployment forgets the runs of a single command, which vouch for no run of replicas.
-func (r *Runner) beginDeployment() {
-	r.isDeployment, r.isCalibrated = true, false
+// beginWith forgets the runs of other programs, which vouch for no further run.
+func (r *Runner) beginWith(programs []string) {
+	r.programs, r.isCalibrated = programs, false
 	r.stale, r.fastForward = staleRuns{}, fastForward{disabled: r.fastForward.disabled}
 }
 

@@ -41,7 +41,7 @@ func (p *program) Execute(_ context.Context, b Batch) (traces []*trace.Trace) {
 }
 
 // pass makes the calls of a search that finds nothing.
-func pass(t *testing.T, p *program, workload trace.Workload) (*Runner, error) {
+func pass(t *testing.T, p *program, workload trace.Role) (*Runner, error) {
 	t.Helper()
 	var plans []plan.Plan
 	for _, text := range []string{"0s/1m", "0s,0s/1m", "0s,1s/1m/w1/pause-after/1/9s", "0s,1s/1m/w1/sigterm/1/0s"} {
@@ -53,7 +53,7 @@ func pass(t *testing.T, p *program, workload trace.Workload) (*Runner, error) {
 	}
 	notify := func(reason string) { p.notices = append(p.notices, reason) }
 	r, profile := New(p, Config{Slow: notify}), facts.NewProfile(nil, nil)
-	profile.Workload = workload
+	profile.Workload = trace.Workload{"": workload}
 	r.Run(t.Context(), search.Batch{Jobs: []search.Job{{Plan: plans[0], Fresh: true}}, Profile: profile})
 	if err := r.Calibrate(t.Context(), profile, plans[1], time.Time{}); err != nil {
 		t.Fatal(err)
@@ -62,7 +62,7 @@ func pass(t *testing.T, p *program, workload trace.Workload) (*Runner, error) {
 }
 
 func TestAPassHasFewFreshRunsAndNoneAlone(t *testing.T) {
-	for workload, want := range map[trace.Workload][]int{
+	for workload, want := range map[trace.Role][]int{
 		trace.Job: {1, 2, 2}, trace.Endless: {1, 2}, trace.Service: {1, 2},
 	} {
 		p := &program{differs: func(Task) bool { return false }}

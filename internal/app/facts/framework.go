@@ -20,17 +20,25 @@ func (f *Facts) IsFromFramework(event int) bool {
 	return len(f.sitesByLine()[e.Line]) >= frameworkSites
 }
 
+// RoleOf returns the role of a worker's program.
+func (f *Facts) RoleOf(worker int) trace.Role { return f.Profile.Workload.RoleOf(f.ProgramOf(worker)) }
+
+// KeepsRunning is [trace.Workload.KeepsRunning] for a worker's program.
+func (f *Facts) KeepsRunning(worker int) bool {
+	return f.Profile.Workload.KeepsRunning(f.ProgramOf(worker))
+}
+
 // IsBrokerTraffic is [Facts.IsFromFramework] for a program that never ends. In any other program,
 // many requests from one line are more likely to come from the user's own helper function.
 func (f *Facts) IsBrokerTraffic(event int) bool {
-	return f.Profile.Workload.Loops() && f.IsFromFramework(event)
+	return f.KeepsRunning(f.Events[event].Worker) && f.IsFromFramework(event)
 }
 
 // IsBrokersOwn reports whether a request of a queue worker is broker traffic, or uses a lock of the broker while the
 // user's code has locks of its own.
 func (f *Facts) IsBrokersOwn(event int) bool {
 	isUsers := func(e *trace.Event) bool { return e.Line != "" && len(f.sitesByLine()[e.Line]) < frameworkSites }
-	if e := &f.Events[event]; !f.Profile.Workload.Loops() || e.Kind != trace.Redis || isUsers(e) {
+	if e := &f.Events[event]; !f.KeepsRunning(e.Worker) || e.Kind != trace.Redis || isUsers(e) {
 		return false
 	}
 	return f.AnyHold(func(h *Hold) bool { return isUsers(&f.Events[h.Acquire]) })

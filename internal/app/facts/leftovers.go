@@ -16,16 +16,16 @@ func (f *Facts) ProbesAreEarly() bool { return f.ProbesUseRealClock() || f.LateE
 // LateExpiry returns the latest expiry among the keys and tables that the first probe uses, and that only the fault has
 // left with time to live. It returns 0 if there is none.
 func (f *Facts) LateExpiry() (latest time.Duration) {
-	pending := pendingAtProbe(f.Trace)
+	pending, probe := pendingAtProbe(f.Trace), f.Team(f.Workers+1)
 	for _, a := range f.Accesses {
-		if a.ByWorker() && f.Events[a.Event].Worker == f.Workers+1 && f.goal.pending[a.Location] == 0 {
+		if a.ByWorker() && slices.Contains(probe, f.Events[a.Event].Worker) && f.goal.pending[a.Location] == 0 {
 			latest = max(latest, pending[a.Location])
 		}
 	}
 	for i := range f.Events {
 		for _, table := range f.Events[i].Tables() {
 			rows := trace.Location{Key: tableKey(table)}
-			if f.Events[i].Worker == f.Workers+1 && f.goal.pending[rows] == 0 {
+			if slices.Contains(probe, f.Events[i].Worker) && f.goal.pending[rows] == 0 {
 				latest = max(latest, pending[rows])
 			}
 		}

@@ -26,13 +26,15 @@ type effort struct {
 	duration time.Duration
 }
 
-func effortOf(t *trace.Trace, worker int) effort {
+func effortOf(t *trace.Trace, probe int) effort {
 	x := effort{requests: map[trace.Hash]bool{}}
-	end := t.LastActive(worker)
-	for i := range t.Events {
-		if e := &t.Events[i]; e.Worker == worker && e.IsRequest() && !e.Got(trace.NoScript) {
-			x.requests[stepOf(e)] = true
-			x.duration = max(x.duration, end-e.At)
+	for _, worker := range t.Team(probe) {
+		end := t.LastActive(worker)
+		for i := range t.Events {
+			if e := &t.Events[i]; e.Worker == worker && e.IsRequest() && !e.Got(trace.NoScript) {
+				x.requests[stepOf(e)] = true
+				x.duration = max(x.duration, end-e.At)
+			}
 		}
 	}
 	return x
@@ -52,26 +54,35 @@ func stepOf(e *trace.Event) trace.Hash {
 	return e.Site
 }
 
-// ProgressOf returns what a worker has done from a time on.
-func ProgressOf(t *trace.Trace, worker int, from time.Duration) Progress {
-	exit := t.Exit(worker)
-	p := Progress{
-		Succeeds: !exit.Stopped && !exit.Killed && Succeeds(t, worker),
-		Writes:   map[trace.Hash]bool{}, Lines: map[trace.Hash]bool{},
-	}
-	isReceived := func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Received }
-	for i := max(t.Find(isReceived), 0); i < len(t.Events); i++ { // a replica's startup is no progress
-		if e := &t.Events[i]; e.Worker == worker && e.At >= from {
-			p.add(e)
+// ProgressOf returns what a worker or a probe has done from a time on.
+func ProgressOf(t *trace.Trace, first int, from time.Duration) Progress {
+	p := Progress{Writes: map[trace.Hash]bool{}, Lines: map[trace.Hash]bool{}}
+	for _, worker := range t.Team(first) {
+		p.Succeeds = p.Succeeds || endsWell(t, worker)
+		isReceived := func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Received }
+		for i := max(t.Find(isReceived), 0); i < len(t.Events); i++ { // a replica's startup is no progress
+			if e := &t.Events[i]; e.Worker == worker && e.At >= from {
+				p.add(e)
+			}
 		}
 	}
 	return p
 }
 
-// JointProgress returns what the workers of a program that never ends have done together since a time. It includes
-// the steps that each of them had made before, as at its start.
+func endsWell(t *trace.Trace, worker int) bool {
+	exit := t.Exit(worker)
+	return !exit.Stopped && !exit.Killed && Succeeds(t, worker)
+}
+
+// JointProgress returns what the workers of a run with a fixed stop have done together since a time. It includes the
+// steps that each replica of a program had made before, as at its start.
 func JointProgress(t *trace.Trace, from time.Duration) Progress {
 	joint := Progress{Writes: map[trace.Hash]bool{}, Lines: map[trace.Hash]bool{}}
+	replicas := map[string]int{}
+	for worker := 1; worker <= t.Workers; worker++ {
+		replicas[t.ProgramOf(worker)]++
+		joint.Succeeds = joint.Succeeds || (endsWell(t, worker) && t.Exit(worker).At > from)
+	}
 	makers := map[trace.Hash]map[int]bool{}
 	for i := range t.Events {
 		e, step := &t.Events[i], stepOf(&t.Events[i])
@@ -79,7 +90,8 @@ func JointProgress(t *trace.Trace, from time.Duration) Progress {
 			makers[step] = map[int]bool{}
 		}
 		makers[step][e.Worker] = true
-		isCommon := t.Workers > 1 && len(makers[step]) == t.Workers
+		peers := replicas[t.ProgramOf(e.Worker)]
+		isCommon := peers > 1 && len(makers[step]) == peers
 		if e.At > from || isCommon {
 			joint.add(e)
 		}
@@ -102,8 +114,9 @@ type Goal struct {
 	Progress
 	// known has the writes of either probe.
 	known map[trace.Hash]bool
-	// steps are the events of the first probe.
+	// steps are the events of the first probe, and team has its workers.
 	steps []trace.Event
+	team  []int
 	// effort is the first probe's, and pending has the keys that have yet to expire when that probe starts.
 	effort  effort
 	pending map[trace.Location]time.Duration
@@ -111,15 +124,16 @@ type Goal struct {
 
 // GoalOf returns the goal that a run with probes and without faults sets.
 func GoalOf(t *trace.Trace) *Goal {
-	first, second := ProgressOf(t, t.Workers+1, 0), ProgressOf(t, t.Workers+2, 0)
+	first, second := ProgressOf(t, t.Workers+1, 0), ProgressOf(t, t.NextProbe(t.Workers+1), 0)
 	g := &Goal{Progress: first, known: maps.Clone(first.Writes)}
 	g.effort, g.pending = effortOf(t, t.Workers+1), pendingAtProbe(t)
 	maps.Copy(g.known, second.Writes)
 	g.Succeeds = first.Succeeds && second.Succeeds
 	maps.DeleteFunc(g.Writes, func(site trace.Hash, _ bool) bool { return !second.Writes[site] })
 	maps.DeleteFunc(g.Lines, func(site trace.Hash, _ bool) bool { return !second.Lines[site] })
+	g.team = t.Team(t.Workers + 1)
 	for _, e := range t.Events {
-		if e.Worker == t.Workers+1 {
+		if slices.Contains(g.team, e.Worker) {
 			g.steps = append(g.steps, e)
 		}
 	}
@@ -148,6 +162,8 @@ type Shortfall struct {
 	LacksWrite bool
 	// Step describes the first write that the worker lacks, or else the first line. It may be empty.
 	Step string
+	// Member is the place in the probe's team of the replica that should have made that step.
+	Member int
 	// missing has the sites of all steps that the worker lacks.
 	missing []trace.Hash
 	// diverts is true if the worker makes a write that the goal's workers never make.
@@ -167,6 +183,7 @@ func (g *Goal) Shortfall(p Progress) *Shortfall {
 	}
 	if len(steps) > 0 {
 		s.Step = format.Shorten(steps[0].Shown, format.RequestLength)
+		s.Member = slices.Index(g.team, steps[0].Worker)
 	}
 	for site := range p.Writes {
 		s.diverts = s.diverts || !g.known[site]
@@ -189,9 +206,9 @@ func (f *Facts) WithGoal(g *Goal) *Facts { return f.derive(func(d *Facts) { d.go
 // LaterProbe returns the first probe after the first that reaches the goal, or else the last probe. There are more than
 // two probes if a lock that was left behind counts its refusals.
 func (f *Facts) LaterProbe() int {
-	probe := f.Workers + 2
-	for probe < len(f.Exits) && f.goal.Shortfall(ProgressOf(f.Trace, probe, 0)) != nil {
-		probe++
+	probe := f.NextProbe(f.Workers + 1)
+	for f.NextProbe(probe) <= len(f.Exits) && f.goal.Shortfall(ProgressOf(f.Trace, probe, 0)) != nil {
+		probe = f.NextProbe(probe)
 	}
 	return probe
 }
@@ -236,5 +253,5 @@ func (f *Facts) excuses(s *Shortfall, probe int, bothLoseWork bool) bool {
 	}
 	isChecked := func(site trace.Hash) bool { return f.Profile.Checked[site] }
 	skipsWork := slices.ContainsFunc(s.missing, isChecked) || effortOf(f.Trace, probe).skips(f.goal.effort)
-	return !skipsWork || f.HasAcquired(probe, len(f.Events))
+	return !skipsWork || f.HasAcquired(probe+s.Member, len(f.Events))
 }

@@ -146,7 +146,7 @@ func (f *Facts) DistancesToWork() []int {
 // passesLockOn reports whether one of several programs has got a lock that another worker has had. A queue gives each
 // job to one worker, so its consumers may never ask for a lock at the same time.
 func (f *Facts) passesLockOn() bool {
-	return f.Profile.Workload.IsMixed() && f.AnyHold(func(h *Hold) bool {
+	return f.Profile.Workload.IsPipeline() && f.AnyHold(func(h *Hold) bool {
 		return f.Successor(h) != nil && !f.IsBrokersOwn(h.Acquire)
 	})
 }

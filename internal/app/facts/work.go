@@ -100,7 +100,7 @@ func (f *Facts) IsOnlyUndone() bool {
 		}
 		hadChance = hadChance || f.outlastsFault(worker)
 	}
-	if p.Workload.IsMixed() {
+	if p.Workload.IsPipeline() {
 		finished = f.arrivalsDone()
 	}
 	if p.Needed > 1 {

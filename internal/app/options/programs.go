@@ -64,10 +64,19 @@ func (p Program) replicas(name string) int {
 	return DefaultReplicas
 }
 
-// Scales returns the programs that run, or nil for a single command. The program "web" comes first.
+// Deployed returns the programs under test. A command, like the function of a Go test, is a program without a name.
+func (o *Options) Deployed() map[string]Program {
+	if len(o.Programs) == 0 {
+		return map[string]Program{"": {Command: o.Command, Replicas: new(cmp.Or(o.Workers, DefaultWorkers))}}
+	}
+	return o.Programs
+}
+
+// Scales returns the programs that run. The program "web" comes first.
 func (o *Options) Scales() (all plan.Programs) {
-	for _, name := range slices.Sorted(maps.Keys(o.Programs)) {
-		scale := plan.Scale{Program: name, Replicas: o.Programs[name].replicas(name)}
+	programs := o.Deployed()
+	for _, name := range slices.Sorted(maps.Keys(programs)) {
+		scale := plan.Scale{Program: name, Replicas: programs[name].replicas(name)}
 		switch {
 		case scale.Replicas == 0:
 		case name == plan.Web:

@@ -122,4 +122,16 @@ type Fault struct {
 	At time.Duration
 	// For is the length of a pause, a slow call or an outage, a clock's offset, or a grace period.
 	For time.Duration
+	// Then is what becomes of the worker if the fault ends it.
+	Then Supervision `json:",omitempty"`
 }
+
+// Supervision is whether a replica starts again after a fault. Its value is its name in the syntax of plans. If it is
+// empty, all replicas of a plan that names its programs do, and those of any other plan do not.
+type Supervision string
+
+// The kinds of supervision.
+const (
+	Restarted    Supervision = "restart"
+	NotRestarted Supervision = "no-restart"
+)

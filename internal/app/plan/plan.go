@@ -34,11 +34,11 @@ type Plan struct {
 	Stop time.Duration
 	// Programs is set if the application has several. Starts then has their arrivals.
 	Programs Programs `json:",omitempty"`
-	// Shared sends all requests of a service to the replica of the first worker.
+	// Shared sends all requests of a service to the first replica.
 	Shared bool `json:",omitempty"`
-	// Revisits sends the last worker's request to the replica of the first worker.
+	// Revisits sends the last request to the first replica.
 	Revisits bool `json:",omitempty"`
-	// ColdStart starts the replicas of a service at the times in Starts, so that they can meet and suffer faults
+	// ColdStart starts the replicas of all programs at the times in Starts, so that they can meet and suffer faults
 	// during their startup. Each gets its request when it is ready.
 	ColdStart bool `json:",omitempty"`
 	// Directories counts listing, renaming and removing files as requests. Plans from releases that did not see
@@ -137,19 +137,27 @@ func (p Plan) Command(worker int) int {
 	return p.Commands[last] + worker - last
 }
 
-// Without returns the plan without one worker, which is counted from 1. The other workers keep their request
-// commands. commands is the number of request commands that the service has.
-func (p Plan) Without(worker, commands int) Plan {
+// Without returns the plan without one arrival, which is counted from 1. The other arrivals keep their request
+// commands, of which the service has the given number. It returns false if a fault needs the arrival.
+func (p Plan) Without(arrival, commands int) (_ Plan, ok bool) {
 	var kept []int
 	for i := range p.Starts {
-		if commands > 1 && i != worker-1 {
+		if commands > 1 && i != arrival-1 {
 			kept = append(kept, p.Command(i)%commands)
 		}
 	}
 	p.Commands = kept
-	p.Revisits = p.Revisits && worker > 1 && worker < len(p.Starts)
-	p.Starts = slices.Delete(slices.Clone(p.Starts), worker-1, worker)
+	p.Revisits = p.Revisits && arrival > 1 && arrival < len(p.Starts)
+	p.Starts = slices.Delete(slices.Clone(p.Starts), arrival-1, arrival)
 	p.Shared = p.Shared && len(p.Starts) > 1
+	if p.Programs != nil { // the replicas keep their numbers, and the faults are timed by the first arrival
+		return p, arrival > 1
+	}
+	return p.renumbered(arrival), !p.Hits(arrival)
+}
+
+// renumbered closes the gap that a worker leaves in the order and the faults.
+func (p Plan) renumbered(worker int) Plan {
 	p.Order = p.Order.Without(worker)
 	p.Faults = slices.Clone(p.Faults)
 	for i := range p.Faults {

@@ -18,7 +18,7 @@ func TestServicePlans(t *testing.T) {
 		if err != nil || p.String() != text {
 			t.Fatalf("%s is read as %s: %v", text, p, err)
 		}
-		if got := p.Without(2, 2).String(); got != want {
+		if got, _ := p.Without(2, 2); got.String() != want {
 			t.Errorf("%s without w2 is %s, want %s", text, got, want)
 		}
 	}
@@ -39,7 +39,7 @@ func TestWithoutLeavesTheOriginalAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if smaller := p.Without(1, 0); smaller.Last().Worker != 2 || p.String() != text {
+	if smaller, _ := p.Without(1, 0); smaller.Last().Worker != 2 || p.String() != text {
 		t.Errorf("without w1 the plan is %s, and the original has become %s", smaller, p)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // In an application of several programs, the workers of a run are the replicas of those programs. [Plan.Starts] then
 // has arrivals. At the nth arrival the nth replica of each job starts, and [Warmup] later the nth request is sent.
-// All other replicas run from the beginning.
+// All other replicas run from the beginning, except in a cold start, where they start like those of a job.
 
 const (
 	// MaxReplicas leaves room among [MaxWorkers] for restarts and probes.
@@ -87,11 +87,13 @@ func (all Programs) Minimal() (minimal Programs) {
 	return minimal
 }
 
-// String returns a text such as "web=2,beat=1".
+// String returns a text such as "web=2,beat=1". It is empty for a command, whose program has no name.
 func (all Programs) String() string {
 	var parts []string
 	for _, s := range all {
-		parts = append(parts, fmt.Sprint(s.Program, "=", s.Replicas))
+		if s.Program != "" {
+			parts = append(parts, fmt.Sprint(s.Program, "=", s.Replicas))
+		}
 	}
 	return strings.Join(parts, ",")
 }
@@ -113,6 +115,34 @@ func (p Plan) Name(worker int) string {
 	return fmt.Sprint("w", worker)
 }
 
+// Restarts reports whether a worker starts again if it fails after the plan's first fault.
+func (p Plan) Restarts(worker int) bool {
+	if len(p.Faults) == 0 {
+		return false
+	}
+	if first := p.Faults[0]; first.Then != "" {
+		return first.Then == Restarted && first.Worker == worker
+	}
+	return p.Programs != nil
+}
+
+// WithSupervision returns the plan with another [Fault.Then] for its first fault.
+func (p Plan) WithSupervision(then Supervision) Plan {
+	p.Faults = slices.Clone(p.Faults)
+	p.Faults[0].Then = then
+	return p
+}
+
+// WithoutReplica returns the plan without the last replica of its ith program. It returns false if that replica is the
+// program's only one, or gets a fault.
+func (p Plan) WithoutReplica(i int) (_ Plan, ok bool) {
+	last := Replica{p.Programs[i].Program, p.Programs[i].Replicas}
+	worker := slices.Index(p.Programs.Replicas(), last) + 1
+	p.Programs = slices.Clone(p.Programs)
+	p.Programs[i].Replicas--
+	return p.renumbered(worker), last.Number > 1 && !p.Hits(worker)
+}
+
 func (p *parser) addProgram(text string) {
 	name, count, _ := strings.Cut(text, "=")
 	replicas, _ := strconv.Atoi(count) // the syntax allows only digits
@@ -128,7 +158,7 @@ func (p *parser) worker(name string) (worker int) {
 	} else {
 		worker = 1 + slices.IndexFunc(p.Programs.Replicas(), func(r Replica) bool { return r.String() == name })
 	}
-	mayBeRestart := p.Programs != nil && len(p.Faults) > 0 && worker <= MaxWorkers
+	mayBeRestart := len(p.Faults) > 0 && p.Restarts(p.Faults[0].Worker) && worker <= MaxWorkers
 	p.require(worker >= 1 && (worker <= p.Workers() || mayBeRestart))
 	return worker
 }

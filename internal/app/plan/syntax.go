@@ -14,7 +14,7 @@ import (
 // String returns the plan in the form that [Parse] reads, such as "0s,20ms/1m0s/w1/pause-after/3/4s"
 // or "0s,0s/1m0s/order/1x3.2". Requests to one replica are joined by "+", "0s@2" uses the second
 // command, and a last start such as "2s=1" goes to the first replica. Several programs follow the stop, and name
-// the workers: "0s/1m0s/web=2,mail=2/mail.2/crash/3/0s".
+// the workers: "0s/1m0s/web=2,mail=2/mail.2/crash/3/0s". The first fault may end with its [Supervision].
 func (p Plan) String() string {
 	var starts []string
 	for _, s := range p.Starts {
@@ -45,6 +45,9 @@ func (p Plan) String() string {
 			where = f.At.String()
 		}
 		text += fmt.Sprintf("/%s/%s/%s/%v", p.Name(f.Worker), f.Kind, where, f.For)
+		if f.Then != "" {
+			text += "/" + string(f.Then)
+		}
 	}
 	if p.Probe > 0 {
 		text += "/probe/" + p.Probe.String()
@@ -61,9 +64,11 @@ func (p Plan) separator() string {
 	return ","
 }
 
-// syntax has the groups starts, stop, programs, cold, dirs, order, faults and probe.
+const faultPattern = `/` + workerPattern + `/[a-z-]+/[^/]+/[^/]+`
+
+// syntax has the groups starts, stop, programs, cold, dirs, order, first fault, supervision, second fault and probe.
 var syntax = regexp.MustCompile(`^([^/]+)/([^/]+)(?:/(` + programsPattern + `))?(/cold)?(/dirs)?` +
-	`(?:/order/([^/]+)|((?:/` + workerPattern + `/[a-z-]+/[^/]+/[^/]+){0,2})(?:/probe/([^/]+))?)$`)
+	`(?:/order/([^/]+)|(` + faultPattern + `)?(?:/((?:no-)?restart))?(` + faultPattern + `)?(?:/probe/([^/]+))?)$`)
 
 // Parse reads what [Plan.String] writes.
 func Parse(text string) (Plan, error) {
@@ -87,7 +92,7 @@ func (p *parser) parse(text string) bool {
 	if m == nil {
 		return false
 	}
-	starts, stop, programs, order, faults, probe := m[1], m[2], m[3], m[6], m[7], m[8]
+	starts, stop, programs, order, probe := m[1], m[2], m[3], m[6], m[10]
 	p.ColdStart, p.Directories = m[4] != "", m[5] != ""
 	for program := range strings.FieldsFuncSeq(programs, func(r rune) bool { return r == ',' }) {
 		p.addProgram(program)
@@ -98,9 +103,8 @@ func (p *parser) parse(text string) bool {
 		p.addStart(start)
 	}
 	p.Stop = p.duration(stop)
-	for fields := range slices.Chunk(strings.Split(faults, "/")[1:], 4) {
-		p.addFault(fields[0], Kind(fields[1]), fields[2], fields[3])
-	}
+	p.addFault(m[7], Supervision(m[8]))
+	p.addFault(m[9], "")
 	if order != "" {
 		p.Order, p.Ordered = orders.Parse(order, p.Workers())
 		p.require(p.Ordered)
@@ -130,10 +134,16 @@ func (p *parser) addStart(text string) {
 	p.require(len(p.Commands) == len(p.Starts))
 }
 
-func (p *parser) addFault(worker string, kind Kind, where, length string) {
+func (p *parser) addFault(text string, then Supervision) {
+	if text == "" {
+		p.require(then == "")
+		return
+	}
+	fields := strings.Split(text, "/")
+	worker, kind, where, length := fields[1], Kind(fields[2]), fields[3], fields[4]
 	_, known := kinds[kind]
 	p.require(known)
-	f := Fault{Kind: kind, Worker: p.worker(worker), For: p.duration(length)}
+	f := Fault{Kind: kind, Worker: p.worker(worker), For: p.duration(length), Then: then}
 	f.Request, _ = strconv.Atoi(where) // an error leaves 0, which means a time
 	if f.Request == 0 && kind.has(timed) && f.Worker <= p.Workers() {
 		f.At = p.duration(where)
@@ -149,9 +159,7 @@ func (p Plan) isPossible() bool {
 	switch {
 	case len(p.Starts) > MaxWorkers, last == ClockAhead:
 		return false
-	case p.Programs != nil && (p.Shared || p.Revisits || p.ColdStart || p.Probe > 0):
-		return false
-	case p.ColdStart && (p.Shared || p.Revisits || p.Ordered):
+	case p.ColdStart && (p.Shared || p.Revisits), p.Shared && p.Last().Then == Restarted:
 		return false
 	case p.Revisits:
 		return len(p.Starts) > 1 && !p.Shared && p.IsCalm()

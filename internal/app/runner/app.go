@@ -35,7 +35,7 @@ import (
 type App struct {
 	// Setup and Check may be nil.
 	Setup, Worker, Check Actor
-	// Programs are the names of the programs whose replicas Worker starts. A single command has none.
+	// Programs are the names of the programs whose replicas Worker starts. The program of a command is "".
 	Programs []string
 	// SourceLine, if not nil, turns a line that a program has reported into a path from holdfast's own directory.
 	SourceLine func(program, line string) string

@@ -15,10 +15,8 @@ func (c *Client) RunID() any {
 // IsOrdered reports whether the run holds up the workers' requests to put them into an order.
 func (c *Client) IsOrdered() bool { return c.isWorker() && c.run.plan.Ordered }
 
-// IsRestart reports whether the actor has joined a run of several programs, as a replica does that starts again.
-func (c *Client) IsRestart() bool {
-	return c.run.plan.Programs != nil && c.Worker > len(c.run.plan.Starts)
-}
+// IsRestart reports whether the actor is a replica that has run before.
+func (c *Client) IsRestart() bool { return c.Identity(c.Worker) != c.Worker }
 
 // Disturbed reports whether a fault has struck, so that few other runs share the course of this one.
 func (c *Client) Disturbed() bool {

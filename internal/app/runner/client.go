@@ -25,8 +25,8 @@ type Client struct {
 	// arrival numbers the request commands from 1. In a service it equals Worker.
 	arrival int
 	isSetup bool
-	// When the actor ends, killed is closed and exit gets one value.
-	exit   chan trace.Exit
+	// When the actor ends, exit is set and killed is closed.
+	exit   trace.Exit
 	killed chan struct{}
 	// resume is the Unix time in nanoseconds at which a pause ends. sleepers counts the goroutines that wait for it.
 	resume, sleepers atomic.Int64
@@ -68,7 +68,7 @@ const commandNumber = plan.MaxWorkers + 2
 func (r *run) newClient(worker, number int) *Client {
 	return &Client{
 		Worker: worker, Name: cluster.ClientName(number), Setting: r.setting,
-		run: r, exit: make(chan trace.Exit, 1), killed: make(chan struct{}),
+		run: r, killed: make(chan struct{}),
 	}
 }
 
@@ -113,6 +113,12 @@ func (c *Client) noteExit(exit trace.Exit) {
 // Done is closed when the actor has ended.
 func (c *Client) Done() <-chan struct{} { return c.killed }
 
+// wait waits for the actor's end, and returns how it has ended.
+func (c *Client) wait() trace.Exit {
+	<-c.killed
+	return c.exit
+}
+
 // Exit reports that the actor has ended by itself.
 func (c *Client) Exit(status int) { c.end(trace.Exit{Status: status}) }
 
@@ -127,8 +133,8 @@ func (c *Client) end(exit trace.Exit) {
 func (c *Client) endLocked(exit trace.Exit) {
 	if !c.Ended() {
 		exit.At = c.run.now()
+		c.exit = exit
 		close(c.killed)
-		c.exit <- exit
 		c.run.scheduler.Load().notify()
 		c.run.fastForward.noteExit(exit.At)
 	}

@@ -102,7 +102,7 @@ func (c *Client) idleDelay() (time.Duration, <-chan struct{}) {
 		return 0, nil
 	}
 	delay := f.tracker.Delay(c.Worker, now)
-	if c.Workload.Serves() { // the run would end if a replica seemed to be silent
+	if c.Serves() { // the run would end if a replica seemed to be silent
 		delay = min(delay, cmp.Or(c.Silence, trace.DefaultSilence)/4, maxReplicaDelay)
 	}
 	return delay, f.news

@@ -125,7 +125,7 @@ func (r *run) noteVisibility(setupData string) {
 	defer r.mu.Unlock()
 	seesFiles := r.read.files || r.read.everything
 	r.Visible = r.InProcess || (seesFiles && r.data != setupData)
-	if r.setting.Workload.Serves() {
+	if r.setting.Serves() {
 		return
 	}
 	seen := map[int]bool{}

@@ -69,7 +69,7 @@ func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 		return nil, fmt.Errorf("connect to port %d: %w", port, syscall.ECONNREFUSED)
 	}
 	resumes := arrivalSlot + c.Worker + 1
-	if c.replica != nil && r.plan.Programs != nil { // its replica may dial too, and may get several requests
+	if c.replica != nil && !c.Serves() { // its replica may dial too, and may get several requests
 		resumes = c.slot()
 	}
 	time.Sleep(untilSlot(resumes, loopbackLatency))

@@ -124,7 +124,7 @@ func (a *App) prepare(p plan.Plan, s *Setting) {
 	if p.Programs != nil { // their probes are restarts, whose originals start during the run
 		probes = nil
 	}
-	for i, start := range slices.Concat(p.Starts, probes) {
+	for i, start := range slices.Concat(workerStarts(p, s.Workload), probes) {
 		origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond))
 		if ok && a.Worker != nil && start != plan.Never {
 			a.Worker.Prepare(i+1, origin, s)

@@ -17,14 +17,46 @@ const maxProbes = 10
 // probeTimes returns when the probes of [plan.Plan.Probe] start, and how long they run. Each has the time to wait for
 // a lease, and then for as long as a program may watch a lock before it takes it for abandoned.
 func probeTimes(p plan.Plan, s *Setting) (starts []time.Duration, duration time.Duration) {
+	duration = s.Duration
+	if s.Workload.IsPipeline() { // the work may have to wait for the round of a scheduler
+		duration = p.Stop
+	}
 	switch {
 	case p.Probe == 0:
 		return nil, 0
 	case s.Experiment.BriefProbe:
-		return []time.Duration{p.Probe}, s.Duration
+		return []time.Duration{p.Probe}, duration
 	}
-	duration = s.Duration + min(s.Locks.Lease(), plan.MaxDelay) + plan.MaxDelay
+	duration += min(s.Locks.Lease(), plan.MaxDelay) + plan.MaxDelay
 	return []time.Duration{p.Probe, p.Probe + duration + plan.ProbeInterval}, duration
+}
+
+// fitsProbe reports whether a further probe has worker numbers. The caller holds the mutex.
+func (r *run) fitsProbe() bool { return r.NextProbe(len(r.clients)+1) <= commandNumber }
+
+// runProbe runs one replica of each program from a start time for at most a duration, with the request of a worker.
+func (r *run) runProbe(start, duration time.Duration, like int) {
+	var fits bool
+	r.locked(func() { fits = r.fitsProbe() })
+	if !fits {
+		if r.Probed {
+			r.setUnknown("the run has too many replicas for its probes")
+		}
+		return
+	}
+	s := &stage{run: r, begin: start, first: len(r.workers()) + 1}
+	s.script = plan.Plan{
+		Starts: []time.Duration{0}, Stop: duration, Programs: r.plan.Programs.Minimal(), Commands: r.plan.Commands,
+		ColdStart: r.plan.ColdStart || r.Probed, // what the fault has left may keep a replica from starting
+	}
+	for _, replica := range s.script.Programs.Replicas() {
+		r.addReplica(replica)
+	}
+	if len(s.members()) == 0 {
+		r.addWorker()
+		s.script.Commands = []int{r.plan.Command(like - 1)}
+	}
+	_ = s.execute() // the trace shows that a replica did not get to its request
 }
 
 func (r *run) probeRecovery() {
@@ -32,7 +64,7 @@ func (r *run) probeRecovery() {
 	for i, start := range starts {
 		r.refill(start - commandTimeout)
 		if i == 0 {
-			r.workload().runProbe(r.addWorker(), start, duration, 1)
+			r.runProbe(start, duration, 1)
 		} else {
 			r.probeWhileDataChanges(start, duration, 1, func() bool { return true })
 		}
@@ -68,9 +100,9 @@ func (r *run) probeLeftBehind() {
 func (r *run) probeWhileDataChanges(start, duration time.Duration, like int, isNeeded func() bool) {
 	for gap := time.Minute; ; gap *= 2 {
 		_, lock := r.leftBehind()
-		before, c := r.contents(), r.addWorker()
-		r.workload().runProbe(c, start, duration, like)
-		if !r.mayMakeProgress(c.Worker, lock, before) || !isNeeded() {
+		before, probe := r.contents(), len(r.workers())+1
+		r.runProbe(start, duration, like)
+		if !r.mayMakeProgress(probe, lock, before) || !isNeeded() {
 			return
 		}
 		start = r.now() + gap
@@ -84,10 +116,10 @@ func (r *run) mayMakeProgress(probe int, lock trace.Event, before map[keyID]stri
 	after := r.contents()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	hasRoom := probe < r.Workers+maxProbes && probe <= plan.MaxWorkers && len(r.Events) < trace.MaxEvents/2
+	hasRoom := probe < r.Workers+maxProbes && r.fitsProbe() && len(r.Events) < trace.MaxEvents/2
 	isLock := func(name string) bool { return slices.Contains(lock.Objects, name) }
-	asks := r.Any(func(e *trace.Event) bool { return e.Worker == probe && slices.ContainsFunc(e.Objects, isLock) })
-	writesElsewhere := r.Any(func(e *trace.Event) bool { return e.Worker == probe && e.Write && e.Kind != trace.Redis })
+	asks := r.Any(func(e *trace.Event) bool { return e.Worker >= probe && slices.ContainsFunc(e.Objects, isLock) })
+	writesElsewhere := r.Any(func(e *trace.Event) bool { return e.Worker >= probe && e.Write && e.Kind != trace.Redis })
 	// A key that has only expired is no change.
 	maps.DeleteFunc(before, func(id keyID, _ string) bool { return after[id] == "" && !isLock(id.name) })
 	return hasRoom && asks && (writesElsewhere || !maps.Equal(before, after))

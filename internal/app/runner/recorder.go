@@ -68,7 +68,7 @@ func (k *keyRecord) value() orders.Hash {
 }
 
 func newRecorder(r *run) *recorder {
-	n := len(r.plan.Starts)
+	n := r.plan.Workers()
 	rec := &recorder{run: r, aliases: aliases{}, keys: map[keyID]*keyRecord{}}
 	rec.workers = slices.Repeat([]workerRecord{{step: -1}}, n)
 	rec.First = make([]orders.Request, n)

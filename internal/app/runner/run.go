@@ -27,9 +27,7 @@ type run struct {
 	app     *App
 	plan    plan.Plan
 	setting *Setting
-	// arrivals are the plan's own starts. For several programs, the field plan has the start of each worker instead.
-	arrivals []time.Duration
-	world    world
+	world   world
 	// servers is nil if the world is the built-in model.
 	servers *realRedis
 	models  []*model
@@ -120,7 +118,7 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 	if r.Unknown = r.findServer(); r.Unknown != "" {
 		return r.finish()
 	}
-	a.prepare(withWorkerStarts(p, s.Jobs), &s)
+	a.prepare(p, &s)
 	_ = globalrand.Seed(s.Seed) // the front ends warn if this has no effect
 	err := r.finishRealServers(r.execute())
 	if r.needsFreshWorkers.Load() {
@@ -146,8 +144,7 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 }
 
 func (a *App) newRun(p plan.Plan, s *Setting) *run {
-	s.Dir, s.Workload, s.replicas = a.Dir, a.workloadOf(p, s.Workload), a.newRoster(p)
-	arrivals, p := p.Starts, withWorkerStarts(p, s.Jobs)
+	s.Dir, s.replicas = a.Dir, a.newRoster(p, s.Calibration)
 	if s.Experiment.IsSerial {
 		p.Stop += p.LastStart()
 	}
@@ -157,13 +154,13 @@ func (a *App) newRun(p plan.Plan, s *Setting) *run {
 		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
 		expiring: map[trace.Location]*expiringKey{},
 	}
-	r.arrivals, r.Network, r.provider = arrivals, s.Network, r.newProvider()
+	r.Network, r.provider = s.Network, r.newProvider()
 	r.zero.Store(&time.Time{})
 	r.Conditions = trace.Conditions{
-		Workers: len(p.Starts), Stop: p.Stop, Calm: p.IsCalm() && !s.Experiment.Reverses(),
-		Experiment: s.Experiment, Shared: p.Shared, Revisited: p.Revisits, Probed: p.Probe > 0,
+		Workers: p.Workers(), Stop: p.Stop, Calm: p.IsCalm() && !s.Experiment.Reverses(),
+		Experiment: s.Experiment, Shared: p.Shared, Revisited: p.Revisits && s.Serves(), Probed: p.Probe > 0,
 	}
-	for worker := 0; worker < r.Workers && len(a.Requests) > 1 && p.Programs == nil; worker++ {
+	for worker := 0; worker < r.Workers && len(a.Requests) > 1 && s.Serves(); worker++ {
 		r.Commands = append(r.Commands, p.Command(worker)%len(a.Requests))
 	}
 	r.Disturbances = trace.Disturbances{Missed: len(r.pending) > 0, Ordered: p.Ordered}
@@ -215,12 +212,8 @@ func (r *run) findServer() string {
 	if r.plan.Has(plan.Election) && !d.Elects() {
 		return "an election needs --topology sentinel or cluster"
 	}
-	if misfit := r.app.misfit(r.plan); misfit != "" {
+	if misfit := r.app.misfit(r.plan, r.setting.Calibration); misfit != "" {
 		return misfit
-	}
-	sendsRequests := r.plan.Shared || r.plan.Revisits || r.plan.ColdStart || r.plan.Commands != nil
-	if sendsRequests && len(r.app.Requests) == 0 {
-		return "this plan sends requests to a server, so it needs --request"
 	}
 	if !d.UsesServers() {
 		return ""
@@ -396,7 +389,7 @@ func (r *run) command(kind commandKind) commandResult {
 			"it must close its connections and exit")
 	}
 	instance.Kill()
-	exit := <-c.exit
+	exit := c.wait()
 	if exit.Status != 0 {
 		r.failedCommand = actor
 	}

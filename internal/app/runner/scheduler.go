@@ -190,7 +190,11 @@ func (s *scheduler) choose(worker, last int) *heldRequest {
 	r := s.run
 	if worker > orders.Any { // the second half of a run is left for the workers to finish
 		timeout := max(r.setting.Duration, min(r.setting.Locks.Lease(), plan.MaxDelay)) + time.Second
-		return s.awaitRequest(worker, min(max(r.now(), r.plan.Starts[worker-1])+timeout, r.plan.Stop/2))
+		start := workerStarts(r.plan, r.setting.Workload)[worker-1]
+		if r.plan.ColdStart {
+			start += plan.Warmup
+		}
+		return s.awaitRequest(worker, min(max(r.now(), start)+timeout, r.plan.Stop/2))
 	}
 	oldest := s.awaitRequest(orders.Any, r.plan.Stop)
 	r.mu.Lock()

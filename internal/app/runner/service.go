@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/orders"
@@ -68,49 +67,31 @@ func (c *Client) Late() bool { return !c.run.starting.Load() }
 
 // StartsAlone reports whether no other replica is at work while this one starts, so that they cannot meet at a file.
 func (c *Client) StartsAlone() bool {
-	isProbe := c.Worker > len(c.run.plan.Starts)
+	isProbe := c.Worker > c.run.plan.Workers() && !c.IsRestart()
 	return !c.Late() || isProbe
 }
 
-// serve runs the given workers of a service, and adds their exits to the trace.
-func (r *run) serve(workers []*Client, p plan.Plan) error {
-	var servers replicas
-	exits := make([]trace.Exit, len(workers))
-	defer r.locked(func() { r.Exits = append(r.Exits, exits...) })
-	if p.ColdStart {
-		servers.clients = workers
-	} else if err := r.startReplicas(&servers, workers, p); err != nil || len(servers.clients) == 0 {
-		return err
-	}
-	if p.Shared {
-		r.attribution.enable()
-	}
-	var senders sync.WaitGroup
-	begin := r.now()
-	for i, c := range workers {
-		if r.isAbsent(p.Starts[i]) {
-			continue
+// serve runs the ith worker of a service, or its restart, and returns how its request command has ended.
+func (s *stage) serve(c *Client, i int, start, stop time.Duration) trace.Exit {
+	replica := s.members()[s.target(i)]
+	if s.script.ColdStart || c.IsRestart() {
+		replica = c
+		if !s.startCold(c, start, stop) {
+			return trace.Exit{Stopped: true}
 		}
-		replica := servers.clients[i%len(servers.clients)]
-		request := r.app.Requests[p.Command(i)%len(r.app.Requests)]
-		senders.Go(func() {
-			start, stop := begin+p.Starts[i], begin+p.Stop
-			if p.ColdStart && !servers.startCold(c, start, stop) {
-				exits[i] = trace.Exit{Stopped: true}
-				return
-			}
-			exits[i] = r.send(request, c.Worker, c.Worker, replica, start, stop)
-		})
 	}
-	senders.Wait()
-	interrupted := r.awaitSilence(workers, begin+p.Stop)
-	servers.stop()
-	r.finishAttribution()
-	for i, c := range workers {
-		c.end(trace.Exit{Stopped: true})
-		exits[i] = c.serviceExit(exits[i], interrupted)
+	return s.send(s.requestOf(i), c.Worker, c.Worker, replica, start, stop)
+}
+
+// finishServing stops the servers once they are silent, and completes the exits of their workers.
+func (s *stage) finishServing() {
+	interrupted := s.awaitSilence(s.members(), s.stop())
+	s.stopServers()
+	s.finishAttribution()
+	for _, c := range s.members() {
+		exit := c.serviceExit(s.Exit(c.Worker), interrupted)
+		s.locked(func() { s.Exits[c.Worker-1] = exit })
 	}
-	return nil
 }
 
 // send runs the request command of an arrival for a worker. It suffers no faults, and goes on while its replica is
@@ -127,7 +108,7 @@ func (r *run) send(request Actor, arrival, worker int, replica *Client, start, s
 	c.sleepToSlot(stop - r.now())
 	c.end(trace.Exit{Stopped: true})
 	c.kill(instance)
-	exit := <-c.exit
+	exit := c.wait()
 	c.noteExit(exit)
 	return exit
 }
@@ -182,7 +163,7 @@ func (r *run) awaitSilence(workers []*Client, stop time.Duration) (interrupted b
 // itself or was killed, or if the work was cut short. Otherwise it is the request command's exit, at the
 // time of the worker's last activity.
 func (c *Client) serviceExit(request trace.Exit, interrupted bool) trace.Exit {
-	replica := <-c.exit
+	replica := c.wait()
 	if replica.Killed || replica.Stopped {
 		c.printUnfinished()
 	}

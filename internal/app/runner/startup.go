@@ -4,61 +4,57 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
-	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// replicas are the servers of a run.
-type replicas struct {
-	clients []*Client
-	killed  sync.WaitGroup
-}
-
-// startReplicas starts the replicas of a plan one after the other. It leaves none if one does not get ready.
-func (r *run) startReplicas(servers *replicas, workers []*Client, p plan.Plan) error {
-	if p.Shared {
-		workers = workers[:1]
-	} else if p.Revisits {
-		workers = workers[:len(workers)-1]
-	}
-	for _, c := range workers {
-		servers.clients = append(servers.clients, c)
-		if !c.Inconclusive() && !servers.start(c, r.now()+listenTimeout) && !c.Ended() {
-			r.locked(func() { r.Deaf = c.Worker })
+// startServers starts the replicas of a service one after the other, unless they start cold, and reports whether all
+// have got ready. The stage begins then.
+func (s *stage) startServers() (isReady bool, _ error) {
+	time.Sleep(s.begin - s.now())
+	s.starting.Store(s.first == 1 && !s.script.ColdStart)
+	for i, c := range s.members() {
+		if s.script.ColdStart || s.target(i) != i {
+			continue
+		}
+		if !c.Inconclusive() && !s.startServer(c, s.now()+listenTimeout) && !c.Ended() {
+			s.locked(func() { s.Deaf = c.Worker })
 			c.Unable(fmt.Sprintf("the program did not listen on a TCP port within %s of virtual time, "+
 				"so it got no request. Start it on $PORT, or leave out --request if it is no server",
 				listenTimeout))
 		}
 		if c.Inconclusive() || c.Ended() {
-			servers.stop()
-			servers.clients = nil
-			return c.startupError()
+			s.stopServers()
+			return false, c.startupError()
 		}
 	}
-	r.endStartup()
-	return nil
+	s.endStartup()
+	s.begin = s.now()
+	if s.script.Shared {
+		s.attribution.enable()
+	}
+	return true, nil
 }
 
 // startCold starts a replica at a time of the run, and reports whether it is ready before the stop time. Waiting
 // for longer may be the effect of a fault, so it does not make the run unknown.
-func (g *replicas) startCold(c *Client, start, stop time.Duration) bool {
+func (s *stage) startCold(c *Client, start, stop time.Duration) bool {
 	r := c.run
 	c.sleepToSlot(start - r.now())
-	isReady := !c.Inconclusive() && g.start(c, stop)
-	isBanner := func(l printedLine) bool { return l.client == c }
+	isReady := !c.Inconclusive() && s.startServer(c, stop)
+	// What a restart prints may be its unfinished work.
+	isBanner := func(l printedLine) bool { return l.client == c && !c.IsRestart() }
 	r.locked(func() { r.printed = slices.DeleteFunc(r.printed, isBanner) })
 	return isReady
 }
 
-// start starts a replica, and reports whether it is ready by a deadline.
-func (g *replicas) start(c *Client, deadline time.Duration) bool {
+// startServer starts a replica, and reports whether it is ready by a deadline.
+func (s *stage) startServer(c *Client, deadline time.Duration) bool {
 	c.sleepToSlot(0)
 	instance := c.start(c.run.app.Worker)
-	g.killed.Go(func() {
+	s.killed.Go(func() {
 		<-c.killed
 		c.kill(instance)
 	})
@@ -85,11 +81,11 @@ func (c *Client) isReady() bool {
 	return len(c.ports) > 0 && since >= otherPortWarmUp
 }
 
-func (g *replicas) stop() {
-	for _, c := range g.clients {
+func (s *stage) stopServers() {
+	for _, c := range s.members() {
 		c.end(trace.Exit{Stopped: true})
 	}
-	g.killed.Wait()
+	s.killed.Wait()
 }
 
 // startupError explains why a replica has ended before it was ready, unless the run has a reason.
@@ -97,7 +93,7 @@ func (c *Client) startupError() error {
 	if c.Inconclusive() {
 		return nil
 	}
-	status := (<-c.exit).Status
+	status := c.wait().Status
 	if status == 0 {
 		c.run.locked(func() { c.run.Deaf = c.Worker })
 	}
@@ -122,7 +118,6 @@ func (r *run) endStartup() {
 	if !r.starting.Swap(false) {
 		return
 	}
-	defer r.startFaults()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	took := r.now()

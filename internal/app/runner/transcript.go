@@ -29,6 +29,7 @@ func (a *App) Transcribe(workers int, write func(Transcript) error) (_ *trace.Tr
 		for range workers {
 			r.addWorker()
 		}
+		r.Exits = nil
 		err = write(Transcript{&r.Trace, r})
 	})
 	if err := errors.Join(err, failed); err != nil {

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -16,11 +15,11 @@ func (r *run) runWorkers() error {
 	zero := time.Now().Add(time.Second / 2).Truncate(time.Second).Add(time.Second)
 	r.setZero(zero)
 	r.locked(func() { r.Began = zero.Sub(trace.Epoch) })
-	for range r.plan.Starts {
+	for range r.plan.Workers() {
 		r.addWorker()
 	}
 	defer r.startRenewer()()
-	err := r.workload().runAll(zero)
+	err := (&stage{run: r, script: r.plan, first: 1}).execute()
 	r.forgetEarlyCalls()
 	r.scheduler.Load().stop()
 	time.Sleep(time.Second) // lets messages in flight arrive
@@ -29,42 +28,11 @@ func (r *run) runWorkers() error {
 	return err
 }
 
-func (r *run) addWorker() *Client {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	worker := len(r.clients) + 1
-	c := r.newClient(worker, worker)
-	r.clients = append(r.clients, c)
-	r.noteReplica(worker)
-	return c
-}
-
-// workAll runs the workers of a program that is no service.
-func (r *run) workAll() {
-	r.locked(func() { r.Exits = make([]trace.Exit, len(r.clients)) })
-	var workers sync.WaitGroup
-	for i, c := range r.workers() {
-		start, stop := r.plan.Starts[i], r.plan.Stop
-		if r.isAbsent(start) {
-			c.end(trace.Exit{})
-			continue
-		}
-		if r.Experiment.IsSerial {
-			stop -= r.plan.LastStart() - start
-		}
-		workers.Go(func() {
-			exit := r.work(c, start, stop)
-			r.locked(func() { r.Exits[i] = exit })
-		})
-	}
-	workers.Wait()
-}
-
-// isAbsent reports whether a serial run leaves out the worker with a start time.
-func (r *run) isAbsent(start time.Duration) bool { return r.Experiment.IsSerial && start == plan.Never }
-
 // work runs a worker from its start to its end.
 func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
+	if r.Experiment.IsSerial {
+		stop -= r.plan.LastStart() - start
+	}
 	r.expect(start, stop)
 	c.sleepToSlot(start - r.now())
 	if r.isUnknown() || c.Ended() {
@@ -83,7 +51,8 @@ func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
 		c.sleepToSlot(stopInterval)
 	}
 	c.end(trace.Exit{Stopped: true})
-	exit := <-c.exit
+	exit := c.wait()
+	r.locked(func() { exit.Listened = len(c.ports) > 0 })
 	c.kill(instance)
 	c.noteExit(exit)
 	return exit

@@ -101,5 +101,5 @@ func (r Run) withoutUnrelated(steps []step) []step {
 func (r Run) mayReachProgram(event int) bool {
 	e := &r.Events[event]
 	isUsersWrite := e.Write && !r.IsFromFramework(event) && !r.IsBrokersOwn(event)
-	return r.Profile.Workload.IsMixed() && (e.Kind.IsCall() || isUsersWrite)
+	return r.Profile.Workload.IsPipeline() && (e.Kind.IsCall() || isUsersWrite)
 }

@@ -61,7 +61,7 @@ func (r Run) weighOutput(event int) weight {
 // isClutter reports whether a line is a part of a stack trace, an access log, a crash dump or an error page.
 func (r Run) isClutter(line *trace.Event) bool {
 	isCrashDump := r.Exit(line.Worker).Status != 0 && !line.Got(trace.ErrorMessage)
-	isErrorPage := r.Profile.Workload.Serves() && line.Got(trace.Markup)
+	isErrorPage := r.RoleOf(line.Worker) == trace.Service && line.Got(trace.Markup)
 	return line.Got(trace.Detail|trace.AccessLog) || isCrashDump || isErrorPage
 }
 

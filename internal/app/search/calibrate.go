@@ -34,14 +34,10 @@ func newProgram(s Search) *program {
 	profile := facts.NewProfile(s.LockKeys, s.DataKeys)
 	profile.Fenced = s.Fenced
 	s.Quick = s.IsQuick()
-	programSet := newProgramSet(s)
-	s.Workers = declareWorkload(s, profile)
-	return &program{
-		Search: s, profile: profile, learner: facts.NewLearner(profile),
-		planner: &planner{
-			profile: profile, deployment: s.Deployment, workers: s.Workers, grace: s.Grace, programSet: programSet,
-		},
-	}
+	n := &planner{profile: profile, deployment: s.Deployment, grace: s.Grace}
+	n.declarePrograms(s)
+	s.Workers = n.workers
+	return &program{Search: s, profile: profile, learner: facts.NewLearner(profile), planner: n}
 }
 
 // examine returns the facts about a run's locks in Redis by the present profile.
@@ -80,7 +76,7 @@ type calibration struct {
 
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
-		c.runFirst, c.requireState, c.runAlone, c.excludeUncheckedLeases,
+		c.reportIdlePrograms, c.runFirst, c.requireState, c.runAlone, c.learnRhythm, c.excludeUncheckedLeases,
 		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
 		c.excludeUncheckedLeases, // a claim may show only when workers have competed for it
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
@@ -129,30 +125,39 @@ func (c *calibration) learnAlone(j Job) (o *outcome, r result, err error) {
 	if o, err = c.learn(j); err != nil {
 		return nil, r, err
 	}
+	if c.first == nil {
+		if err := c.findIdlePrograms(o); err != nil {
+			return nil, r, err
+		}
+	}
 	if r.unproven = c.planner.workload().objection(o); r.unproven.isSet() {
 		return nil, r, cmp.Or(c.lookForCallers(o, r.unproven), errStop)
 	}
 	return o, r, nil
 }
 
-// runFirst runs one worker, and finds out whether it ends.
+// runFirst runs one replica of each program, and learns their roles.
 func (c *calibration) runFirst() (r result, err error) {
-	if c.planner.programSet != nil {
-		return c.runFirstOfPrograms()
-	}
-	p := plan.Plan{Starts: startTogether(1), Stop: c.planner.workload().firstStop(c.For)}
+	w := c.planner.workload()
+	p := plan.Plan{Starts: startTogether(1), Stop: w.firstStop(c.For)}
 	if c.first, r, err = c.learnAlone(Job{Plan: p, Fresh: true}); err != nil {
 		return r, err
 	}
 	c.alone = c.first
-	if c.first.Exit(1).Stopped && c.For == 0 && needsLongerRun(facts.Examine(c.first.Trace, c.profile)) {
-		p.Stop = longestStop
-		if c.alone, err = c.learn(Job{Plan: p, Fresh: true}); err != nil {
+	if stop, isNeeded := w.longerStop(facts.Examine(c.first.Trace, c.profile)); isNeeded && c.For == 0 {
+		p.Stop = stop
+		longer, r, err := c.learnAlone(Job{Plan: p, Fresh: true})
+		if err != nil {
 			return r, err
 		}
+		if w.showsMore(c.examine(longer), c.examine(c.first)) {
+			c.alone = longer
+		}
 	}
-	r = c.planner.detectWorkload(c.alone, c.For)
-	if c.For == 0 && c.planner.workload().hasFixedStop && isCostly(c.first.Trace) {
+	c.planner.stop = c.alone.Stop
+	r = w.learnRoles(c.examine(c.alone), c.For)
+	c.Workers = c.planner.workers
+	if hasDefaultStop := c.planner.stop < c.alone.Stop; hasDefaultStop && isCostly(c.first.Trace) {
 		return c.meetBriefly(r)
 	}
 	return r, nil
@@ -193,9 +198,9 @@ func (c *calibration) runAlone() (r result, err error) {
 	}
 	c.profile.Constants = c.alone.Constants
 	c.profile.Pools = facts.Pools(c.alone.Trace)
-	c.profile.Work = c.examine(c.alone).WorkOf(1)
+	c.profile.Work = c.examine(c.alone).TotalWork()
 	c.profile.Duration = c.planner.workload().activeTime(c.alone)
-	if c.planner.workload().worksOnRequest && c.For == 0 {
+	if c.profile.Workload.Serves() && c.For == 0 {
 		r.omit(PostponedWork)
 	}
 	return r, nil
@@ -260,7 +265,7 @@ func (c *calibration) meetAtClaims() (result, error) {
 		}
 		c.together = append(c.together, o)
 	}
-	c.profile.Work = c.examine(c.alone).WorkOf(1)
+	c.profile.Work = c.examine(c.alone).TotalWork()
 	return result{}, nil
 }
 
@@ -315,7 +320,7 @@ func (c *calibration) judgeCalmRuns() (result, error) {
 // tryExtension finds out whether runs with a fixed stop may be extended, to give the program time to recover from a
 // fault. They may not if the longer run fails the check, as when the check counts how often a scheduled job ran.
 func (c *calibration) tryExtension() (result, error) {
-	if !c.planner.workload().hasFixedStop || c.planner.programSet != nil || len(c.found.list) > 0 {
+	if w := c.planner.workload(); !w.hasFixedStop || w.passesWorkOn || len(c.found.list) > 0 {
 		return result{}, nil
 	}
 	longer := plan.Plan{Starts: startTogether(c.Workers), Stop: c.planner.stop + c.planner.recoveryTime()}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -140,11 +141,16 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 		s.LockKeys = append(s.LockKeys, key)
 		return nil
 	})
-	flags.Func("program", "the name of one program", func(name string) error {
+	flags.Func("program", "the name of one program, and perhaps its replicas", func(text string) error {
+		name, count, _ := strings.Cut(text, ":")
+		program := options.Program{Command: []string{name}}
+		if replicas, err := strconv.Atoi(count); err == nil {
+			program.Replicas = &replicas
+		}
 		if s.Programs == nil {
 			s.Programs = map[string]options.Program{}
 		}
-		s.Programs[name] = options.Program{Command: []string{name}}
+		s.Programs[name] = program
 		return nil
 	})
 	flags.Func("command", "the command of all workers", func(name string) error {
@@ -244,6 +250,7 @@ func describeJob(j search.Job) string {
 		{len(j.Experiment.Leases)+len(j.Experiment.Markers) > 0, "without expiry"},
 		{j.Experiment.Omitted != 0, "without fault"},
 		{j.Experiment.Reverses(), "reversed"}, {j.Experiment.BriefProbe, "briefly"},
+		{j.Experiment.Rerun > 0, "twice"},
 		{j.Experiment.IsSerial, "serially"}, {len(j.Experiment.Deletes) > 0, "without delete"},
 	} {
 		if mark.applies {
@@ -321,7 +328,7 @@ func fitted(t trace.Trace, j search.Job) *trace.Trace {
 		t.Faults = []trace.Fault{{Effect: trace.Paused, Worker: 1, Event: len(t.Events) - 1, For: time.Millisecond}}
 	}
 	if p.Probe > 0 && len(t.Exits) == t.Workers {
-		t.Exits = slices.Concat(t.Exits, make([]trace.Exit, 2))
+		t.Exits = slices.Concat(t.Exits, make([]trace.Exit, 2*t.NextProbe(0)))
 	}
 	t.Probed = p.Probe > 0
 	if p.Ordered {

@@ -37,7 +37,6 @@ type driver struct {
 }
 
 func newDriver(ctx context.Context, s Search, runner Runner) *driver {
-	s.Saved = s.ownSavedPlans()
 	p := newProgram(s)
 	b := &budget{ctx: ctx, deadline: s.Deadline, onRun: s.Ran, onPlanned: s.Planned}
 	found, e := newFindings(s, p.learner), newEvidence(p.Workers, s.Deployment)
@@ -55,18 +54,15 @@ func (d *driver) explore() error {
 	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
 		return err
 	}
-	switch {
-	case d.program.suspects:
+	if d.program.suspects {
 		return d.run(d.suspicionPhases())
-	case d.program.isSupervised:
-		return d.run(d.restartPhases())
 	}
-	return d.run(d.forPrograms(d.phases()))
+	return d.run(d.phases())
 }
 
 // run runs a table of phases until one returns an error.
 func (d *driver) run(table []row) error {
-	table = slices.DeleteFunc(table, func(r row) bool { return r.skip })
+	table = slices.DeleteFunc(table, func(r row) bool { return !r.appliesTo(d.program.profile.Workload) })
 	for _, r := range table {
 		if o, ok := r.phase.(observer); ok && !slices.Contains(d.observers, o) {
 			d.observers = append(d.observers, o)
@@ -262,6 +258,10 @@ func (d *driver) runBatch(plans []plan.Plan) (stop error) {
 
 func (d *driver) addFaultRun(o *outcome) error {
 	e := d.evidence
+	e.noteFailingRestart(o)
+	if o.plan.Last().Then == plan.Restarted {
+		return d.addRestart(o)
+	}
 	if o.Unknown != "" && rowOf(o.plan.Kind()).mayFillTrace {
 		e.doubt = cmp.Or(e.doubt, because(UnjudgedFault, o.Unknown, d.program.Replay(&o.plan)))
 		return nil

@@ -24,7 +24,7 @@ type earlyResumes struct {
 
 func newEarlyResumes(g *program) *earlyResumes {
 	r := &earlyResumes{program: g}
-	for _, work := range g.planner.programSet.allFirstWorks() {
+	for _, work := range g.planner.allFirstWorks() {
 		r.waiting = slices.Concat(r.waiting, work.lastReadBefore(), work.lastReadsBeforeLocks())
 	}
 	return r

@@ -136,7 +136,7 @@ func (x *executor) compare(j Job, t *trace.Trace) *trace.Trace {
 
 // execute runs one job, and does not count it. It returns errStop if the search was interrupted.
 func (x *executor) execute(j Job) (*outcome, error) {
-	j.Plan = x.program.planner.programSet.castCalm(j.Plan)
+	j.Plan = x.program.planner.castCalm(j.Plan)
 	if j.Plan.Probe > 0 && !j.Plan.IsCalm() {
 		if _, err := x.goal(j.Plan); err != nil {
 			return nil, err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/orders"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -37,11 +38,12 @@ func newOrderRuns(p *program, l lab, b *budget, found *findings) *orderRuns {
 	return r
 }
 
-// shorten lowers the limit for a quick search.
-func (r *orderRuns) shorten() {
-	if r.limit > maxQuickOrders {
-		r.limit, r.gap = maxQuickOrders, "the search is quick"
+// shortened lowers the limit for a quick search.
+func (r *orderRuns) shortened(limit int) *orderRuns {
+	if r.limit > limit {
+		r.limit, r.gap = limit, "the search is quick"
 	}
+	return r
 }
 
 // run returns nil if the search of orders is over.
@@ -142,14 +144,21 @@ func (r *expiryOrders) next() (searched result, _ error) {
 	}
 	var roots []orders.Run
 	var plans []plan.Plan
+	hasSecondHolder := false
 	for _, p := range r.shard(r.takeovers) {
 		if o := r.run(p, p.Order); o != nil {
+			if f := o.facts.Stored(); f.AnyHold(func(h *facts.Hold) bool { return f.Successor(h) != nil }) {
+				hasSecondHolder = true
+			}
 			roots = append(roots, orders.Run{
 				Root: len(plans), Order: p.Order, Turns: turnsOf(o.facts.Stored()),
 				Fixed: len(p.Order), Overlapping: true,
 			})
 			plans = append(plans, p)
 		}
+	}
+	if len(roots) > 0 && !hasSecondHolder {
+		searched.omit(NoSecondHolder)
 	}
 	complete := r.reverse(roots, plans, r.profile.Lease()) && r.used < r.limit
 	searched.covered.Expiries = r.used
@@ -163,26 +172,30 @@ func (r *expiryOrders) next() (searched result, _ error) {
 func (r *expiryOrders) expiryPlans() (plans []plan.Plan, left result) {
 	run := point{Facts: r.examine(r.alone), plan: r.alone.plan}
 	seen := map[class]bool{}
-	turn := -1
-	turnsToLock := 0
+	var order orders.Order
+	turns, turnsToLock := map[int]int{}, map[int]int{}
 	for i := range run.Events {
 		p := run.at(i)
 		if !isTurn(p.request()) {
 			continue
 		}
-		turn++
+		turn, worker := len(order), p.request().Worker
+		order = append(order, worker)
+		turns[worker]++
 		h := p.hold()
 		if h == nil {
 			continue
 		}
-		turnsToLock = cmp.Or(turnsToLock, turn+1)
+		turnsToLock[worker] = cmp.Or(turnsToLock[worker], turns[worker])
 		if h.Acquire == i || h.End == i || seen[p.class()] || run.IsBrokerTraffic(i) {
 			continue
 		}
 		seen[p.class()] = true
 		arrival := p.request().At + time.Duration(turn)*trace.ReplyTime + afterLease(p.lease())
 		takeover := r.planner.orderedPlan(plan.Staggered(r.planner.takeoverWorkers(), arrival, r.profile.Duration))
-		takeover.Order = orders.Order{}.Then(1, turn).Then(2, turnsToLock)
+		rival := rivalOf(takeover.WithFaults(p.fault(plan.PauseBefore)))
+		takeover.Order = slices.Clone(order[:turn]).Then(rival, turnsToLock[worker])
+		takeover.ColdStart = r.planner.workload().passesWorkOn // the rival must not start before its arrival
 		if arrival < takeover.Stop/2 && takeover.Stop <= plan.MaxTime {
 			plans = append(plans, takeover)
 		} else {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -64,7 +65,12 @@ func (f phaseFunc) next() (result, error) { return f() }
 
 // row is a phase in a table.
 type row struct {
+	// name is what the phase tests. It is empty for bookkeeping.
+	name  string
 	phase phase
+	// roles are those of the programs to which the phase applies, or nil for all. A phase that applies and cannot run
+	// returns the reason.
+	roles []trace.Role
 	skip  bool
 	// isEarly makes a vague finding wait for the mild delays, which may show its cause.
 	isEarly bool
@@ -72,6 +78,18 @@ type row struct {
 	isOptional bool
 	// quota is how the limit of a quick search applies to the phase.
 	quota quota
+}
+
+// The values of [row.roles]. A plan can choose when the work of the arriving roles comes.
+var (
+	servers  = []trace.Role{trace.Service}
+	loops    = []trace.Role{trace.Endless}
+	arriving = []trace.Role{trace.Job, trace.Service}
+)
+
+// appliesTo reports whether the row runs for any of some programs.
+func (r row) appliesTo(w trace.Workload) bool {
+	return !r.skip && (r.roles == nil || slices.ContainsFunc(r.roles, w.Has))
 }
 
 // phases returns what follows the calibration.
@@ -88,111 +106,140 @@ func (d *driver) phases() []row {
 	case len(p.points) == 0:
 		return []row{{phase: saved}}
 	}
-	single, second := newSingleFaults(p), newSecondFaults(p)
-	recovery := &recovery{program: p, lab: d, found: d.found}
+	t := newSharedPhases(d, saved)
 	if len(p.Kinds) > 0 {
 		isChosen := func(q plan.Plan) bool { return slices.Contains(p.Kinds, q.Kind()) }
-		chosen := filter(slices.Concat(single.own, p.planner.clockPlans(p.points)), isChosen)
-		return []row{{phase: result{plans: chosen}}, {phase: recovery}, {phase: second}}
+		chosen := filter(slices.Concat(t.single.own, p.planner.clockPlans(p.points)), isChosen)
+		return []row{{phase: result{plans: chosen}}, {phase: t.recovery}, {phase: t.second}}
 	}
-	t := tables{d, single, second, recovery, newSweeps(p, d), saved}
-	if p.Quick {
-		probes := limited{recovery, d.budget, new(maxQuickProbes)}
-		return slices.Concat(t.opening(single.quick(single.own), probes), t.quickEnding(probes), t.remainder())
-	}
-	return slices.Concat(t.opening(single.own, recovery), t.remainder())
+	return t.table()
 }
 
-// tables has the parts of the table of phases, and the phases that they share. The phases that are likeliest to show
-// a bug come first. The driver runs no plan twice, so a row may have the plans of an earlier one.
-type tables struct {
+// sharedPhases has the phases that several rows of the table share.
+type sharedPhases struct {
 	*driver
 	single   singleFaults
 	second   *secondFaults
 	recovery *recovery
-	sweeps   *sweeps
-	saved    *savedPlans
+	// probes is the recovery within the limit of a quick search.
+	probes         phase
+	sweeps         *sweeps
+	saved          *savedPlans
+	restarts       *restarts
+	across, during *rhythmPauses
+	resumes        *earlyResumes
+	// fencing has the orders of two holders within the limit of a quick search.
+	fencing *expiryOrders
 }
 
-// opening is how every search begins. It announces the plans in listed.
-func (t tables) opening(listed []plan.Plan, probes phase) []row {
-	p, single := t.program, t.single
-	return []row{
-		// A baseline lists a bug under the fault with which the search first finds it, and a saved plan could expose
-		// the same bug under another fault. So with a baseline the saved plans come last.
-		{phase: t.saved, skip: p.Accepted != nil, quota: uncounted},
-		{phase: phaseFunc(func() (result, error) { return t.list(listed), nil })},
-		{phase: result{plans: single.quick(single.likely)}, isEarly: true, quota: unshortened},
-		{phase: phaseFunc(p.pausesAcrossRedelivery), skip: len(p.planner.redelivered) == 0, quota: uncounted},
-		{phase: t.sweeps},
-		// Costly probes wait for the takeovers, which may show the recovery without a further run. A flag in a row
-		// stays after any crash, which must not hide a broken invariant from a search that ends at its first finding.
-		{phase: probes, isEarly: true, skip: p.planner.workload().hasCostlyProbes || p.learner.HasClaims()},
-		{phase: result{plans: single.quick(single.delays)}, quota: unshortened},
-		{phase: result{plans: single.quick(single.others)}, isEarly: true, quota: unshortened},
-		{phase: phaseFunc(p.outlastDatabaseWaiters)},
+func newSharedPhases(d *driver, saved *savedPlans) sharedPhases {
+	p := d.program
+	t := sharedPhases{
+		driver: d, single: newSingleFaults(p), second: newSecondFaults(p), sweeps: newSweeps(p, d), saved: saved,
+		recovery: &recovery{program: p, lab: d, found: d.found}, restarts: &restarts{program: p},
+		across:  &rhythmPauses{program: p, phase: phaseFunc(p.pausesAcrossSweep)},
+		during:  &rhythmPauses{program: p, phase: sweepDuringHold{p, d}},
+		resumes: newEarlyResumes(p),
 	}
-}
-
-// quickEnding has the rest of what a quick pass needs.
-func (t tables) quickEnding(probes phase) []row {
-	d, p, w := t.driver, t.program, t.program.planner.workload()
-	orders := newOrderRuns(p, d, d.budget, d.found)
-	orders.shorten()
-	fencing := newOrderRuns(p, d, d.budget, d.found)
-	fencing.limit = min(fencing.limit, maxQuickExpiryOrders)
-	takeovers := takeoverRuns{p, d, &d.evidence.takeovers, quickTakeovers(p.points)}
-	return []row{
-		{phase: &sequels{planner: p.planner}, isEarly: true, quota: unshortened},
-		{phase: newRetimedPauses(maxQuickRetimings), quota: uncounted},
-		{phase: &waiters{program: p, lab: d, isQuick: true}, skip: !w.waitersGiveUp},
-		{phase: revisit{p, d}, skip: !w.hasReplicas},
-		{phase: takeovers, skip: !w.hasFixedStop, isEarly: true},
-		{phase: t.sweeps},
-		{phase: probes, isEarly: true},
-		{phase: calmOrders{orders}},
-		{phase: &expiryOrders{orderRuns: fencing}, skip: !p.Fenced, quota: uncounted},
-		{phase: startup{program: p, lab: d, found: d.found, isCalm: true}},
-		{phase: t.saved, skip: p.Accepted == nil, quota: uncounted},
-		{phase: phaseFunc(func() (result, error) { return d.endQuickSearch(t.single.quick(t.single.near)) })},
+	t.probes, t.fencing = t.recovery, &expiryOrders{orderRuns: t.orders().shortened(maxQuickExpiryOrders)}
+	if p.Quick {
+		t.probes = limited{t.recovery, d.budget, new(maxQuickProbes)}
 	}
+	return t
 }
 
-// remainder is what a full search adds. A quick search runs it only as far as [driver.isDone] allows.
-func (t tables) remainder() []row {
-	d, p, w, single := t.driver, t.program, t.program.planner.workload(), t.single
+// table is the table of phases. Those that are likeliest to show a bug come first. The driver runs no plan twice, so a
+// row may have the plans of an earlier one.
+//
+// A baseline lists a bug under the fault with which the search first finds it, and a saved plan could expose
+// the same bug under another fault. So with a baseline the saved plans come last.
+//
+// Costly probes wait for the takeovers, which may show the recovery without a further run. A flag in a row
+// stays after any crash, which must not hide a broken invariant from a search that ends at its first finding.
+//
+// Only an invariant judges a restart, and the memory of a Go function outlives its crash.
+func (t sharedPhases) table() []row {
+	d, p, w, single, quick := t.driver, t.program, t.program.planner.workload(), t.single, t.single.quick
 	late, others := newLatePauses(p.planner, p.points, single.others)
+	takeovers := func(points []point) phase { return takeoverRuns{p, d, &d.evidence.takeovers, points} }
 	resume := phaseFunc(func() (result, error) { return result{}, d.confirmer.resume() })
-	// A deployment may need hours for all its mild delays, which is too long to hold back the only finding.
-	reportsEarly := p.planner.programSet != nil && d.needsNoEntry()
+	isFull, hasBaseline, hasNoRhythm := !p.Quick, p.Accepted != nil, !w.hasFixedStop || p.Workers == 1
+	noRestart := p.unchecked || p.alone.InProcess
 	return []row{
-		{phase: resume, skip: !reportsEarly},
-		{phase: &calmMeetings{p.otherMeetings, d}},
-		{phase: result{plans: single.likely}, isEarly: true},
-		{phase: newHiddenPauses(p, single.delays)},
+		{name: "saved plans", phase: t.saved, skip: hasBaseline, quota: uncounted},
+		{phase: phaseFunc(t.listPlans)},
+		{name: "locks left behind", phase: leftLocks{p, d.evidence}, skip: !w.passesWorkOn},
+		{name: "likely faults", phase: result{plans: quick(single.likely)}, isEarly: true, quota: unshortened},
+		{name: "pauses across a period", phase: t.across, skip: hasNoRhythm, quota: uncounted},
+		{name: "work before a sweep", phase: t.during, roles: arriving, skip: hasNoRhythm, quota: uncounted},
+		{name: "early resumes", phase: t.resumes, skip: hasNoRhythm, quota: uncounted},
+		{name: "sweeps", phase: t.sweeps},
+		{name: "probes", phase: t.probes, isEarly: true, skip: w.hasCostlyProbes || p.learner.HasClaims()},
+		{name: "mild delays", phase: result{plans: quick(single.delays)}, quota: unshortened},
+		{name: "other faults", phase: result{plans: quick(single.others)}, isEarly: true, quota: unshortened},
+		{name: "waiters in the database", phase: phaseFunc(p.outlastDatabaseWaiters)},
+
+		// This is the rest of what a quick pass needs.
+		{name: "second faults", phase: &sequels{planner: p.planner}, skip: isFull, isEarly: true, quota: unshortened},
+		{name: "retimed pauses", phase: newRetimedPauses(maxQuickRetimings), skip: isFull, quota: uncounted},
+		{name: "waiters", phase: &waiters{program: p, lab: d, isQuick: true}, roles: arriving, skip: isFull},
+		{name: "return to a replica", phase: revisit{p, d}, roles: servers, skip: isFull},
+		{name: "takeovers", phase: takeovers(quickTakeovers(p.points)), roles: loops, skip: isFull, isEarly: true},
+		{name: "early resumes", phase: t.resumes, skip: isFull || hasNoRhythm, quota: uncounted},
+		{name: "sweeps", phase: t.sweeps, skip: isFull},
+		{name: "probes", phase: t.probes, skip: isFull, isEarly: true},
+		{name: "orders", phase: calmOrders{t.orders().shortened(maxQuickOrders)}, skip: isFull},
+		{name: "orders of two holders", phase: t.fencing, skip: isFull || !p.Fenced, quota: uncounted},
+		{name: "cold start", phase: startup{p, d, d.found, true}, roles: servers, skip: isFull},
+		{name: "restarts", phase: p.crashAfterWork(single), skip: noRestart, isEarly: true, quota: uncounted},
+		{name: "restarts", phase: t.restarts, skip: noRestart, isEarly: true, quota: uncounted},
+		{name: "saved plans", phase: t.saved, skip: isFull || !hasBaseline, quota: uncounted},
+		{phase: phaseFunc(func() (result, error) { return d.endQuickSearch(quick(single.near)) }), skip: isFull},
+
+		// A quick search runs the remainder only as far as [driver.isDone] allows. A pipeline may need hours for all
+		// its mild delays, which is too long to hold back the only finding.
+		{phase: resume, skip: !w.passesWorkOn || !d.needsNoEntry()},
+		{name: "meetings", phase: &calmMeetings{p.otherMeetings, d}},
+		{name: "likely faults", phase: result{plans: single.likely}, isEarly: true},
+		{name: "mild delays", phase: newHiddenPauses(p, single.delays)},
 		{phase: resume},
-		{phase: result{plans: others}},
-		{phase: late},
-		{phase: newRetimedPauses(maxNear)},
-		{phase: &timeoutPauses{p, d, timeouts{}}},
-		{phase: revisit{p, d}, skip: !w.hasReplicas || p.Quick},
-		{phase: takeoverRuns{p, d, &d.evidence.takeovers, p.points}, skip: !w.hasFixedStop},
-		{phase: t.sweeps},
-		{phase: t.recovery},
-		{phase: &waiters{program: p, lab: d}, skip: !w.waitersGiveUp},
-		{phase: calmOrders{newOrderRuns(p, d, d.budget, d.found)}},
-		{phase: &expiryOrders{orderRuns: newOrderRuns(p, d, d.budget, d.found)}, skip: !p.Fenced},
-		{phase: startup{program: p, lab: d, found: d.found}},
-		{phase: result{plans: single.far}},
-		{phase: t.recovery},
-		{phase: t.second},
-		{phase: result{plans: single.limits}},
-		{phase: result{plans: p.shard(p.planner.clockPlans(p.points))}},
+		{name: "other faults", phase: result{plans: others}},
+		{name: "late pauses", phase: late},
+		{name: "retimed pauses", phase: newRetimedPauses(maxNear)},
+		{name: "pauses across a period", phase: phaseFunc(t.across.rest), skip: hasNoRhythm},
+		{name: "work before a sweep", phase: phaseFunc(t.during.rest), roles: arriving, skip: hasNoRhythm},
+		{name: "pauses before a timeout", phase: &timeoutPauses{p, d, timeouts{}}},
+		{name: "return to a replica", phase: revisit{p, d}, roles: servers, skip: p.Quick},
+		{name: "takeovers", phase: takeovers(p.points), roles: loops},
+		{name: "early resumes", phase: t.resumes, skip: hasNoRhythm},
+		{name: "sweeps", phase: t.sweeps},
+		{name: "probes", phase: t.recovery},
+		{name: "waiters", phase: &waiters{program: p, lab: d}, roles: arriving},
+		{name: "orders", phase: calmOrders{t.orders()}},
+		{name: "orders of two holders", phase: &expiryOrders{orderRuns: t.orders()}, skip: !p.Fenced},
+		{name: "cold start", phase: startup{program: p, lab: d, found: d.found}, roles: servers},
+		{name: "faults far from locks", phase: result{plans: single.far}},
+		{name: "probes", phase: t.recovery},
+		{name: "second faults", phase: t.second},
+		{name: "restarts", phase: t.restarts, skip: noRestart},
+		{name: "design limits", phase: result{plans: single.limits}},
+		{name: "wrong clocks", phase: result{plans: p.shard(p.planner.clockPlans(p.points))}},
 		{phase: otherShards{single.all, d, d.confirmer, d.found}, skip: p.Shards <= 1},
 		{phase: phaseFunc(func() (result, error) { return d.complete(single.near) })},
-		{phase: phaseFunc(t.second.pairPlans), isOptional: true},
-		{phase: t.saved, skip: p.Accepted == nil},
+		{name: "pairs of faults", phase: phaseFunc(t.second.pairPlans), isOptional: true},
+		{name: "saved plans", phase: t.saved, skip: !hasBaseline},
 	}
+}
+
+func (t sharedPhases) orders() *orderRuns {
+	return newOrderRuns(t.program, t.driver, t.budget, t.found)
+}
+
+func (t sharedPhases) listPlans() (result, error) {
+	if t.program.Quick {
+		return t.list(t.single.quick(t.single.own)), nil
+	}
+	return t.list(t.single.own), nil
 }
 
 // singleFaults has the plans with one fault, in the groups that the table of phases orders.

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,12 +27,7 @@ type planner struct {
 	extends bool
 	// startup is how long one replica of a service takes to get ready.
 	startup time.Duration
-	// programSet is nil unless the application has several programs.
-	programSet *programSet
-	// redelivered has the work of one program that never ends, for each queue that was seen to redeliver it.
-	// redeliveryStop is the length of a run that has room for all those redeliveries.
-	redelivered    []redelivered
-	redeliveryStop time.Duration
+	programSet
 }
 
 // recoveryTime is the time that a program needs to recover from any fault.
@@ -80,11 +76,12 @@ func (n *planner) withDelay(r round, p point, delay time.Duration) plan.Plan {
 func (n *planner) sharedPlans(points []point) (plans []plan.Plan) {
 	// maxDelay is below the usual timeouts of clients.
 	const maxDelay = 500 * time.Millisecond
-	if !n.workload().hasReplicas || n.workers == 1 {
+	if n.workload().entrances < 2 {
 		return nil
 	}
 	for _, p := range points {
-		if delay := n.delay(p, short); delay > 0 && p.isAlone() && p.request().Kind != trace.File {
+		isInHandler := p.isAlone() && p.role() == trace.Service
+		if delay := n.delay(p, short); delay > 0 && isInHandler && p.request().Kind != trace.File {
 			shared := n.withDelay(round{plan.SlowCall, short}, p, min(delay, maxDelay))
 			shared.Shared = true
 			plans = append(plans, shared)
@@ -182,8 +179,8 @@ func (n *planner) arrivalsFor(r round, p point, fault plan.Fault) [][]time.Durat
 	all := [][]time.Duration{n.arrivingAt(p, p.request().At+trace.ReplyTime)}
 	if r.length == long {
 		start := p.takeoverStart(row.endsRenewals)
-		if e := n.programSet; e != nil && p.lease() > e.leaseLimit { // no run can wait for that lease
-			start = p.request().At + e.takeoverTime()
+		if p.lease() > cmp.Or(n.leaseLimit, trace.Forever) { // no run can wait for that lease
+			start = p.request().At + n.takeoverTime()
 		}
 		all[0] = plan.Staggered(n.takeoverWorkers(), start, arrivalGap)
 	}

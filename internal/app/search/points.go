@@ -41,9 +41,9 @@ func (p point) fault(kind plan.Kind) plan.Fault {
 	return plan.Fault{Kind: kind, Worker: p.request().Worker, Request: p.request().Request}
 }
 
-// isAlone reports whether the point is from a run of one worker, so that a plan can choose when
+// isAlone reports whether the point is from a run with one arrival, so that a plan can choose when
 // the other workers come.
-func (p point) isAlone() bool { return p.Workers == 1 || p.isOnlyArrival() }
+func (p point) isAlone() bool { return len(p.plan.Starts) == 1 }
 
 // pointsOf returns the injection points of some runs: the first request of each class, and also the last if
 // the same worker repeats a write. Of the writes that find an empty queue in a row, only the first counts.
@@ -337,14 +337,6 @@ func (p point) isWaiting() bool {
 	previous := p.PreviousRequest(p.event)
 	followsRefusal := slices.ContainsFunc(p.Refused, func(i int) bool { return &p.Events[i] == previous })
 	return p.IsRefused(p.event) || (followsRefusal && !p.TouchesLock(p.event))
-}
-
-// lead returns how long a worker takes from its start to its first request.
-func (p point) lead() time.Duration {
-	if p.plan.Programs != nil {
-		return p.leadOfProgram()
-	}
-	return p.Events[p.Find(func(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() })].At
 }
 
 // readsBeforeLock reports whether the request reads the invariant's data without a lock.

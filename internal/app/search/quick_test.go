@@ -67,12 +67,12 @@ func TestAQuickSearchSamplesItsLastPhases(t *testing.T) {
 	}
 }
 
-func TestOnlyTheFirstRhythmPausesComeBeforeTheLikelyFaults(t *testing.T) {
+func TestOnlyTheFirstRhythmPausesComeEarly(t *testing.T) {
 	var all result
 	for i := range 3 * maxQuickRhythmPauses {
 		all.plans = append(all.plans, plan.Plan{Starts: startTogether(1), Stop: time.Duration(i)})
 	}
-	pauses := &rhythmPauses{program: newProgram(Search{}), phase: all}
+	pauses := &rhythmPauses{program: &program{}, phase: all}
 	first, _ := pauses.next()
 	rest, _ := pauses.rest()
 	if len(first.plans) != maxQuickRhythmPauses || !reflect.DeepEqual(append(first.plans, rest.plans...), all.plans) {

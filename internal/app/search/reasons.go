@@ -93,7 +93,9 @@ const (
 	NoRedelivery        judge.Reason = "no-redelivery"
 	NoRestart           judge.Reason = "no-restart"
 	RestartFails        judge.Reason = "restart-fails"
-	ProbesOfPrograms    judge.Reason = judge.ProbesOfPrograms
+	IdleProgram         judge.Reason = "idle-program"
+	RedeliveryUnjudged  judge.Reason = "redelivery-unjudged"
+	NoSecondHolder      judge.Reason = "no-second-holder"
 	UncheckedLease      judge.Reason = "unchecked-lease"
 	DefaultAnswers      judge.Reason = "default-answers"
 )
@@ -102,7 +104,9 @@ const (
 	unrepeatable    = "equal runs have different results, perhaps because the setup does not reset all data: "
 	searchAgain     = "If the program has changed, search again without --plan"
 	extensionAdvice = "Shorten the lease for the test, or let the invariant hold however long the workers run"
-	matchAdvice     = "let --once match only the words that name the work, " +
+	rerunAdvice     = "the invariant fails even if a replica only runs twice. " +
+		"Let it hold for any number of workers and rounds"
+	matchAdvice = "let --once match only the words that name the work, " +
 		"without a time, a random ID or the worker's name"
 )
 
@@ -181,10 +185,13 @@ var wording = map[judge.Reason]string{
 		"Some queues look for old jobs only when a new one arrives",
 	UncheckedLease: "the lease of %s, which lasts %s: nobody holds it during the work that the invariant sees. " +
 		"To test it, state an invariant about the work that it guards",
-	NoRestart:    "the restart of a crashed replica: %s",
-	RestartFails: "what %s does after a crash: when it starts again, it fails%s",
-	ProbesOfPrograms: "whether a fresh replica gets through a day after a fault, and the orders of an old and a new " +
-		"holder: only the search of a single program has them",
+	NoRestart:          "the restart of a crashed replica: %s",
+	RestartFails:       "what %s does after a crash: when it starts again, it fails%s",
+	RedeliveryUnjudged: "a redelivery of the work of %s: the run that waits for it had no verdict",
+	IdleProgram: "the program %s: it did nothing in its first %s, so the runs leave it out. " +
+		"If it has work later, shorten its schedule for the test",
+	NoSecondHolder: "the orders of the old and the new holder after a lease has ended: " +
+		"no replica took the lock while the old holder was held up",
 
 	MissingStub: "the program fails without any fault%[2]s. Before that, %[1]s got the default answer, 200 and {}. " +
 		"If the program reads that answer, save the right one in a file for --stubs, as in: %[3]s",

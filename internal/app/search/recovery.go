@@ -157,5 +157,10 @@ func (r *recovery) runProbes(p plan.Plan) (result, error) {
 		p.Probe = later
 		return r.runProbes(p)
 	}
+	for _, program := range r.idle { // it may wake up once a day, and clear what the fault has left
+		if isIdle, err := staysIdle(r.lab, program, plan.ProbeInterval); !isIdle {
+			return untested(RecoveryUnjudged), err
+		}
+	}
 	return probed, nil
 }

@@ -20,18 +20,24 @@ type claim struct {
 	work *trace.Event
 }
 
-// claims returns, for each queue from which a program takes its work, the point at which it begins that work.
-func (c *calibration) claims() (claims []claim) {
-	e := c.planner.programSet
-	for _, scale := range e.programs {
-		if slices.Contains(c.profile.Jobs, scale.Program) {
-			continue
+func (job) claims([]point) []claim { return nil }
+
+// claims leaves out the work under a known lease, which [takeoverRuns] outlasts.
+func (w endless) claims([]point) (claims []claim) {
+	for _, work := range w.allFirstWorks() {
+		if p, ok := work.untimedClaim(); ok && !work.Unchecked && w.workers > 1 {
+			claims = append(claims, p)
 		}
-		for _, work := range e.firstWorks(scale.Program) {
-			isCall := func(e *trace.Event) bool { return e.Worker == work.request().Worker && e.Kind == trace.Received }
-			if p, ok := work.claimAmong(c.points); ok && !work.Any(isCall) {
-				claims = append(claims, claim{p, work.request()})
-			}
+	}
+	return claims
+}
+
+// claims returns, for each queue from which a program takes its work, the point at which it begins that work.
+func (w pipeline) claims(points []point) (claims []claim) {
+	for _, work := range w.allFirstWorks() {
+		isCall := func(e *trace.Event) bool { return e.Worker == work.request().Worker && e.Kind == trace.Received }
+		if p, ok := work.claimAmong(points); ok && work.role() != trace.Job && !work.Any(isCall) {
+			claims = append(claims, claim{p, work.request()})
 		}
 	}
 	return claims
@@ -72,82 +78,19 @@ func (p point) untimedClaim() (_ claim, ok bool) {
 	return claim{}, false
 }
 
-// outlastRedelivery lengthens the runs with faults of one program that never ends, so that they outlast the slowest
-// redelivery.
-func (c *calibration) outlastRedelivery() (r result, _ error) {
-	if c.unchecked || c.Workers == 1 {
-		return r, nil
-	}
-	run := c.planner.firstPoint(c.together[0])
-	for _, work := range run.FirstWorkPerQueue(run.ProgramOf(1), 0) {
-		if err := c.outlastRedeliveryOf(run.at(work.Event), &r); err != nil {
-			return r, err
-		}
-	}
-	return r, nil
-}
-
-// outlastRedeliveryOf does so for the queue of some work, and adds to r what it leaves untested.
-func (c *calibration) outlastRedeliveryOf(work point, r *result) error {
-	n := c.planner
-	p, hasClaim := work.untimedClaim()
-	if !hasClaim {
-		return nil
-	}
-	longest := longestRun(p.Trace, c.Workers)
-	delay, err := c.measureRedelivery(p, r, longest, n.stop-p.request().At, afterLease(slowestRhythm))
-	usual := work.request().At - p.request().At
-	if err != nil || delay <= usual+trace.NoticeableDelay { // the work has not waited for the paused worker
-		return err
-	}
-	workEnd, _ := p.EndOfWork()
-	wait := (afterLease(delay) + finishTime).Round(time.Second)
-	longer := plan.Plan{Starts: p.plan.Starts, Stop: (workEnd + wait + finishTime).Round(time.Second)}
-	hasRoom := longer.Stop <= max(n.stop, n.redeliveryStop)
-	if !hasRoom {
-		hasRoom, err = allows(c, longer, p.Trace)
-	}
-	if hasRoom {
-		n.redelivered = append(n.redelivered, redelivered{work, wait})
-		n.redeliveryStop = max(n.redeliveryStop, longer.Stop)
-	} else if p.request().At+delay > n.stop {
-		r.doubt = because(NoRoomForTakeover, format.Seconds(wait), format.Seconds(n.stop))
-	}
-	return err
-}
-
-// redelivered is work whose queue redelivers it, with the length of a pause that outlasts the redelivery.
-type redelivered struct {
-	work  point
-	pause time.Duration
-}
-
-// pausesAcrossRedelivery returns the pauses of one program between its claim and its work that outlast a redelivery.
-func (g *program) pausesAcrossRedelivery() (r result, _ error) {
-	for _, job := range g.planner.redelivered {
-		for _, p := range job.work.lastUnlocked() {
-			r.plans = append(r.plans, g.planner.pauseAt(p, job.pause))
-		}
-	}
-	r.plans = g.shard(r.plans)
-	return r, nil
-}
-
-// measureRedelivery takes a worker away at a claim, for longer and longer waits in runs of at most the length longest.
+// measureRedelivery takes a worker away at a claim, for longer and longer waits, as far as a run has room.
 // It returns how long it takes until others have taken up the work. If some is still undone, it adds an omission to r.
 // A pause is the slower case, because no restart helps. Without a rival, only the restart after a crash can take the
 // work up.
-func (c *calibration) measureRedelivery(
-	p claim, r *result, longest time.Duration, waits ...time.Duration,
-) (delay time.Duration, _ error) {
+func (c *calibration) measureRedelivery(p claim, r *result) (delay time.Duration, _ error) {
 	at, fault := p.request().At, p.fault(plan.Crash)
-	hasRival := len(c.Programs) == 0 || slices.Contains(p.Replicas, p.program()+".2")
+	isOnlyReplica := slices.Contains(c.Scales(), plan.Scale{Program: p.program(), Replicas: 1})
 	var waited time.Duration
-	for _, wait := range waits {
-		if wait = min(wait, longest-at).Round(time.Second); wait <= waited {
+	for _, wait := range []time.Duration{c.planner.takeoverTime(), 4 * time.Minute, longestStop} {
+		if wait = min(wait, longestRun(p.Trace, p.Workers)-at).Round(time.Second); wait <= waited {
 			continue
 		}
-		if hasRival {
+		if !isOnlyReplica {
 			fault.Kind, fault.For = plan.PauseAfter, wait
 		}
 		without := p.plan.WithFaults(fault)
@@ -156,7 +99,11 @@ func (c *calibration) measureRedelivery(
 		if err != nil {
 			return 0, err
 		}
-		if o.provesNothing() || o.Missed || o.facts.Stored().LeftBehind() != nil { // other runs report that
+		if o.facts.Stored().LeftBehind() != nil { // other runs report that
+			break
+		}
+		if o.provesNothing() || o.Missed {
+			r.omit(RedeliveryUnjudged, cmp.Or(p.program(), "a worker"))
 			break
 		}
 		var isComplete bool

@@ -62,7 +62,7 @@ func (d *driver) cases(suspicions []*finding.Finding) []judge.Case {
 func searchCase(p *program, e *evidence, b *budget, unknown reason) judge.Case {
 	e.coverage.Takeovers = e.takeovers.made
 	e.coverage.Programs = p.Scales().String()
-	if p.Only != nil && p.Only.Programs != nil && p.Scales() != nil {
+	if p.Only != nil && p.Only.Programs != nil && e.coverage.Programs != "" {
 		e.coverage.Programs = p.Only.Programs.String()
 	}
 	e.coverage.Locks, e.coverage.OtherKeys = p.learner.DescribeKeys()

@@ -1,122 +1,131 @@
 package search
 
 import (
-	"cmp"
-	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// A single named program is searched like a single command, whose workers all have different host names. But its
-// supervisor starts a crashed replica again under the same name, by which the replica may find its unfinished work.
-// So a second search runs the program as a deployment, with only the faults that leave work unfinished.
+// A supervisor starts a failed replica again under the same name, by which the replica may find its unfinished work.
+// That may also repair what a rival would trip over, so a fault is tried without the restart first.
+//
+//	w1  notes its job, sends the mail, crashes      starts again, finds the note, sends the mail
 
-// searchRestarts makes that second search if it is needed, and adds its runs and findings to those of the first.
-func (d *driver) searchRestarts(ctx context.Context, s Search, runner Runner) {
-	if !d.needsRestarts() {
+// restarts is the phase that repeats the runs in which a replica has stayed down, once for each state that it has left.
+type restarts struct {
+	*program
+	states []string
+	plans  []plan.Plan
+}
+
+func (r *restarts) observe(o *outcome) {
+	fault := o.plan.Last()
+	if len(o.plan.Faults) != 1 || !rowOf(fault.Kind).leavesState || !o.passes() || o.plan.Restarts(fault.Worker) {
 		return
 	}
-	s.isSupervised, s.model, s.Listed, s.Found = true, nil, nil, nil
-	if d.program.profile.Workload.Ends() { // --for has another meaning there than the length of each run
-		s.For = 0
+	if o.Missed || !hasFailed(o.facts, fault.Worker) {
+		return
 	}
-	if s.Quick || s.Faults > 1 { // the first search spends all of any budget on further plans
-		s.Deadline = time.Time{}
+	state := stateLeftBy(o.facts, fault.Worker)
+	if state == "" {
+		return
 	}
-	s.log.forget()
-	second, _ := s.drive(ctx, runner, d.budget.tally)
-	d.budget.tally, d.budget.abandoned = second.budget.tally, second.budget.abandoned
-	for _, f := range second.found.list {
-		if !isCalmFinding(f) && !d.found.covers(f.Entry()) {
-			d.confirmer.add(f)
-		}
+	if r.Accepted != nil { // the baseline may have the bug under any of the faults that leave this state
+		state += string(fault.Kind)
 	}
-	for scenario, n := range second.evidence.coverage.Faults {
-		d.evidence.coverage.Faults[scenario] += n
+	if slices.Contains(r.states, state) {
+		return
 	}
-	for _, why := range second.evidence.untested {
-		if why.code == RestartFails || why.code == StalePlan {
-			d.evidence.leaveOut(why)
-		}
-	}
-	if why := second.whyNoRestart(); why != "" && !d.found.hasFailed() && !d.budget.abandoned {
-		d.evidence.omit(NoRestart, why)
+	n, again := r.planner, o.plan.WithSupervision(plan.Restarted)
+	work := afterLease(min(n.profile.Lease(), plan.MaxDelay)) + time.Duration(n.workers)*n.workload().workTime
+	again.Stop = max(again.Stop, (o.Exit(fault.Worker).At + restartTime + n.startup + work).Round(time.Second))
+	r.states, r.plans = append(r.states, state), append(r.plans, again)
+}
+
+func (r *restarts) next() (result, error) { return result{plans: r.plans}, nil }
+
+// hasFailed reports whether a replica has ended in a way that makes a supervisor start it again.
+func hasFailed(f *facts.Facts, worker int) bool {
+	switch exit := f.Exit(worker); {
+	case exit.Killed:
+		return true
+	case exit.Stopped:
+		return false
+	case f.RoleOf(worker) == trace.Job:
+		return exit.Status != 0
+	default:
+		return f.KeepsRunning(worker) || exit.OfServer
 	}
 }
 
-// needsRestarts reports whether a search of a single named program has ended in a way that leaves room for more.
-func (d *driver) needsRestarts() bool {
-	p, e := d.program, d.evidence
-	failsWithoutFault := slices.ContainsFunc(d.found.list, isCalmFinding)
-	hasEndedEarly := d.budget.abandoned || d.found.isOver() || e.problem != nil || e.whyUnproven().isSet()
-	return len(p.Scales()) == 1 && p.Only == nil && p.HasInvariant() && !failsWithoutFault && !hasEndedEarly
+// stateLeftBy identifies how far a worker has got: by its kinds of changes, in the order in which it last made them.
+func stateLeftBy(f *facts.Facts, worker int) string {
+	var steps []string
+	for i := range f.Events {
+		e := &f.Events[i]
+		isChange := e.Checked
+		if e.IsRequest() {
+			isChange = isTurn(e) && mayChange(f, i) && !f.IsBrokersOwn(i)
+		}
+		if isChange && e.Worker == worker {
+			step := fmt.Sprintln(e.Line, e.Shape)
+			steps = append(slices.DeleteFunc(steps, func(earlier string) bool { return earlier == step }), step)
+		}
+	}
+	return strings.Join(steps, "")
 }
 
-func isCalmFinding(f *finding.Finding) bool { return f.Plan.IsCalm() }
+// crashAfterWork returns the plan in which a worker crashes right after its first work, unless that is a quick plan. A
+// worker that survives a lost request leaves its work unrecorded in no other way.
+func (g *program) crashAfterWork(single singleFaults) result {
+	run := g.points[0]
+	ends := run.endsOfWork(run.program(), g.planner.warmup)
+	plans := g.planner.inRounds([]round{{plan.Crash, long}}, ends[:min(len(ends), 1)])
+	return result{plans: g.shard(filter(plans, func(p plan.Plan) bool { return !single.isQuick[p.String()] }))}
+}
 
-// whyNoRestart returns why the second search has not tested the restarts, or "". The first search has judged
-// the runs without faults, so a failure of one may only show that the invariant does not suit these runs.
-func (d *driver) whyNoRestart() string {
+// addRestart judges a run of [restarts]. Only its invariant counts, because a replica may rightly treat the lock of
+// its earlier self as its own. And the invariant must hold if that replica runs twice without any fault.
+func (d *driver) addRestart(o *outcome) error {
 	e := d.evidence
-	switch {
-	case e.problem != nil:
-		return e.problem.why.text
-	case slices.ContainsFunc(d.found.list, isCalmFinding):
-		return "a run for it fails even without a crash: " + d.program.Replay(&d.found.list[0].Plan)
-	case e.whyUnproven().isSet(), e.doubt.code == NoRoomForTakeover:
-		return cmp.Or(e.whyUnproven(), e.doubt).text
-	case len(d.hasRun) == 0 && d.program.Shards <= 1:
-		return because(NoFaults).text
-	}
-	return ""
-}
-
-// restartPhases returns what follows the calibration of the second search.
-func (d *driver) restartPhases() []row {
-	p := d.program
-	if len(d.found.list) > 0 {
+	if o.provesNothing() {
+		e.omit(NoRestart, o.result().Reason)
 		return nil
 	}
-	single := newSingleFaults(p)
-	mayEndReplica := func(q plan.Plan) bool { return q.Kind() == plan.Crash || q.Kind() == plan.LoseRequest }
-	plans := filter(single.own, mayEndReplica)
-	if p.Quick {
-		plans = single.quick(plans)
+	e.addRun(o)
+	e.addFault(o, d.program.planner.workload())
+	if holds(o) {
+		return nil
 	}
-	return []row{
-		{phase: failingRestarts{d.evidence}},
-		{phase: result{plans: plans}, quota: uncounted},
-		{phase: &savedPlans{program: p, lab: d, executor: d.executor, evidence: d.evidence}, quota: uncounted},
-		{phase: phaseFunc(func() (result, error) { return d.complete(plans) })},
+	twice := Job{Plan: o.plan.WithFaults(), Experiment: trace.Experiment{Rerun: o.plan.Last().Worker}, Exact: true}
+	switch control, err := d.experiment(twice); {
+	case err != nil:
+		return err
+	case control.provesNothing():
+		e.omit(NoRestart, control.result().Reason)
+	case control.IsBroken():
+		e.omit(NoRestart, rerunAdvice)
+	default:
+		return d.confirmer.consider(o)
 	}
+	return nil
 }
 
-// ownSavedPlans returns the saved plans of this search. A single named program has some for each of its searches.
-func (s Search) ownSavedPlans() []SavedPlan {
-	isOfOtherSearch := func(saved SavedPlan) bool { return (saved.Programs != nil) != s.isSupervised }
-	if len(s.Scales()) != 1 || s.Only != nil {
-		return s.Saved
-	}
-	return slices.DeleteFunc(slices.Clone(s.Saved), isOfOtherSearch)
-}
-
-// failingRestarts is the phase that watches for a replica which fails when it starts again after a mere crash. Its
-// recovery code may then never have run.
-type failingRestarts struct{ evidence *evidence }
-
-func (failingRestarts) next() (result, error) { return result{}, nil }
-
-func (w failingRestarts) observe(o *outcome) {
-	isKnown := slices.ContainsFunc(w.evidence.untested, func(r reason) bool { return r.code == RestartFails })
+// noteFailingRestart notes a replica that fails when it starts again after a mere crash. Its recovery code may then
+// never have run.
+func (e *evidence) noteFailingRestart(o *outcome) {
+	isKnown := slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == RestartFails })
 	if isKnown || len(o.plan.Faults) != 1 || o.plan.Kind() != plan.Crash {
 		return
 	}
 	for worker := 1; worker <= o.Workers; worker++ {
 		if o.IsRestart(worker) && o.Exit(worker).Status != 0 {
-			w.evidence.omit(RestartFails, o.Name(worker), describeExit(o.Trace, worker))
+			e.omit(RestartFails, o.Name(worker), describeExit(o.Trace, worker))
 			return
 		}
 	}

@@ -41,6 +41,8 @@ type rhythm struct {
 	redelivery time.Duration
 	// workEnd is when the work of one arrival is done, and longest is the length of the longest run that fits a trace.
 	workEnd, longest time.Duration
+	// redeliveryStop is the length of a loop's run that has room for the redelivery.
+	redeliveryStop time.Duration
 }
 
 // learnLeases adds the leases of a run without faults.
@@ -68,7 +70,7 @@ func (r rhythm) takeoverTime() time.Duration {
 
 // extendedStop returns the length of a run that has room for a pause and a takeover.
 func (n *planner) extendedStop() time.Duration {
-	return (n.stop + 2*n.programSet.takeoverTime() + n.profile.Duration).Round(time.Second)
+	return (n.stop + 2*n.takeoverTime() + n.profile.Duration).Round(time.Second)
 }
 
 // silentScheduler returns a scheduler that has not been seen to do anything twice, or "".
@@ -92,35 +94,37 @@ func (e *programSet) needsMoreTime(f *facts.Facts) bool {
 }
 
 // showsMore reports whether a longer run has shown what the first run has lacked the time for.
-func (e *programSet) showsMore(longer, first *facts.Facts) bool {
+func (w pipeline) showsMore(longer, first *facts.Facts) bool {
 	_, wasDone := first.EndOfWork()
 	_, isDone := longer.EndOfWork()
-	hasNewPeriod := e.silentScheduler(first) != "" && e.silentScheduler(longer) == ""
+	hasNewPeriod := w.silentScheduler(first) != "" && w.silentScheduler(longer) == ""
 	return (isDone && !wasDone) || (first.IsBroken() && !longer.IsBroken()) || hasNewPeriod
 }
 
-// learnRhythm learns from a run without faults, and returns why the rhythm is not known, or no reason.
-func (e *programSet) learnRhythm(f *facts.Facts) reason {
-	replicas := len(e.programs.Replicas())
-	e.longest = longestRun(f.Trace, replicas)
-	e.leaseLimit = max(fittingLength(f.Trace)*time.Duration(f.Workers)/time.Duration(replicas), e.longest)
-	e.learnLeases(f)
-	e.workEnd, _ = f.EndOfWork()
+// learnRhythm learns the leases and the period from the run of one replica of each program.
+func (c *calibration) learnRhythm() (result, error) {
+	n := c.planner
+	if !n.workload().hasFixedStop {
+		return result{}, nil
+	}
+	f, replicas := c.examine(c.alone), len(n.programs.Replicas())
+	n.longest = longestRun(f.Trace, replicas)
+	n.leaseLimit = max(fittingLength(f.Trace)*time.Duration(f.Workers)/time.Duration(replicas), n.longest)
+	n.learnLeases(f)
+	n.workEnd, _ = f.EndOfWork()
 	for worker := 1; worker <= f.Workers; worker++ {
-		if period, last := f.PeriodOf(worker, slices.Contains(e.schedulers, f.ProgramOf(worker))); period > e.period {
-			e.period, e.round = period, last
+		if period, last := f.PeriodOf(worker, slices.Contains(n.schedulers, f.ProgramOf(worker))); period > n.period {
+			n.period, n.round = period, last
 		}
 	}
-	if program := e.silentScheduler(f); program != "" {
-		return because(SilentScheduler, program, format.Seconds(f.Stop))
-	}
-	return reason{}
+	return result{}, nil
 }
 
 // longestRun returns the length of the longest run of some workers that fits a trace, judging by a usual run.
 func longestRun(usual *trace.Trace, workers int) time.Duration {
 	longest := longestStop + longestStop/2
-	for longest > usual.Stop && !fits(usual, longest*time.Duration(workers)/time.Duration(usual.Workers)) {
+	shortest := max(usual.Stop, finishTime) // rounding would keep a shorter length from falling
+	for longest > shortest && !fits(usual, longest*time.Duration(workers)/time.Duration(usual.Workers)) {
 		longest = (longest * 4 / 5).Round(time.Second)
 	}
 	return longest
@@ -129,12 +133,13 @@ func longestRun(usual *trace.Trace, workers int) time.Duration {
 // excludeUncheckedLeases leaves out the leases that guard nothing which the invariant sees, and that would make every
 // run last for their length. A large application has some, as for the mail that follows an order.
 func (c *calibration) excludeUncheckedLeases() (r result, err error) {
-	e := c.planner.programSet
+	e := c.planner
+	waitsForFree := !c.profile.Workload.Loops() && c.Commands == 0 // nothing runs between two jobs
 	// The run of one worker shows only the first request command, and another may do its work under the lease.
-	if e == nil || len(c.LockKeys) > 0 || c.profile.Commands > 1 {
+	if waitsForFree || len(c.LockKeys) > 0 || c.profile.Commands > 1 {
 		return r, nil
 	}
-	patterns := c.examine(c.alone).LeasesApartFromWork(e.warmup(), slowestRhythm)
+	patterns := c.examine(c.alone).LeasesApartFromWork(e.warmup-c.alone.Startup, slowestRhythm)
 	for _, pattern := range patterns {
 		lock := c.profile.Locks[pattern]
 		r.omit(UncheckedLease, lock.Example, format.Seconds(lock.TTL))
@@ -149,43 +154,66 @@ func (c *calibration) excludeUncheckedLeases() (r result, err error) {
 
 // followRhythm measures the redelivery, and finds out whether the runs have room for a takeover.
 func (c *calibration) followRhythm() (r result, err error) {
-	n, e := c.planner, c.planner.programSet
-	if e != nil {
+	n, w := c.planner, c.planner.workload()
+	if w.passesWorkOn { // only now is it known which writes of all programs the invariant sees
 		c.profile.Work = c.examine(c.alone).TotalWork()
 	}
-	switch {
-	case !n.workload().hasFixedStop || !c.mayPass() || c.Only != nil:
+	if !c.mayPass() || c.Only != nil {
 		return r, nil
-	case e == nil:
-		return c.outlastRedelivery()
 	}
 	for _, o := range c.together {
-		e.learnLeases(c.examine(o))
+		n.learnLeases(c.examine(o))
 	}
-	for _, p := range c.claims() {
-		delay, err := c.measureRedelivery(p, &r, e.longest, e.takeoverTime(), 4*time.Minute, longestStop)
-		switch {
+	for _, p := range w.claims(c.points) {
+		switch delay, err := c.measureRedelivery(p, &r); {
 		case err != nil:
 			return r, err
-		case delay > slowestRhythm+e.lease:
-			r.doubt = because(SlowRedelivery, p.program(), format.Seconds(delay.Round(time.Second)))
-		default:
-			e.redelivery = max(e.redelivery, delay)
+		case delay > max(afterLease(slowestRhythm)+n.lease, n.stop):
+			program := cmp.Or(p.program(), "the program")
+			r.doubt = because(SlowRedelivery, program, format.Seconds(delay.Round(time.Second)))
+		case delay > p.work.At-p.request().At+trace.NoticeableDelay: // the work has waited for the failed worker
+			n.redelivery = max(n.redelivery, delay)
 		}
 	}
-	if e.hasCheck {
-		longer := plan.Plan{Starts: startTogether(c.Workers), Stop: n.extendedStop()}
-		if n.extends, err = allows(c, e.cast(longer), c.together[0].Trace); err != nil {
-			return r, err
+	doubt, err := w.makeRoom(c)
+	r.doubt = cmp.Or(r.doubt, doubt)
+	return r, err
+}
+
+// makeRoom has nothing to do, because the run of a job grows with its plan.
+func (job) makeRoom(*calibration) (reason, error) { return reason{}, nil }
+
+// makeRoom allows for the redelivery. The leases of one loop have runs of their own; see [takeoverRuns].
+func (w endless) makeRoom(c *calibration) (doubt reason, err error) {
+	if w.redelivery == 0 {
+		return doubt, nil
+	}
+	run := w.workRuns[0]
+	workEnd, _ := run.EndOfWork()
+	wait := (afterLease(w.redelivery) + finishTime).Round(time.Second)
+	longer := plan.Plan{Starts: run.plan.Starts, Stop: (workEnd + wait + finishTime).Round(time.Second)}
+	hasRoom := longer.Stop <= w.stop
+	if !hasRoom {
+		hasRoom, err = allows(c, longer, run.Trace)
+	}
+	if hasRoom {
+		w.redeliveryStop = longer.Stop
+	} else if w.claims(nil)[0].request().At+w.redelivery > w.stop {
+		doubt = because(NoRoomForTakeover, format.Seconds(wait), format.Seconds(w.stop))
+	}
+	return doubt, err
+}
+
+func (w pipeline) makeRoom(c *calibration) (doubt reason, err error) {
+	room := w.longest
+	if w.hasCheck {
+		longer := plan.Plan{Starts: startTogether(w.workers), Stop: w.extendedStop()}
+		if w.extends, err = allows(c, longer, c.together[0].Trace); !w.extends {
+			room = w.stop
 		}
 	}
-	takeover := max(e.takeoverTime(), afterLease(e.longestLease))
-	room, needed := e.longest, e.workEnd+takeover+finishTime
-	if e.hasCheck && !n.extends {
-		room = n.stop
+	if takeover := max(w.takeoverTime(), afterLease(w.longestLease)); w.workEnd+takeover+finishTime > room {
+		doubt = because(NoRoomForTakeover, format.Seconds(takeover), format.Seconds(room))
 	}
-	if needed > room {
-		r.doubt = cmp.Or(r.doubt, because(NoRoomForTakeover, format.Seconds(takeover), format.Seconds(room)))
-	}
-	return r, nil
+	return doubt, err
 }

@@ -29,7 +29,7 @@ func (p *rhythmPauses) rest() (result, error) { return result{plans: p.later}, n
 
 // pauseAt returns the plan of a point's run with a pause after its request.
 func (n *planner) pauseAt(p point, length time.Duration) plan.Plan {
-	n.programSet.noteTime(p)
+	n.noteTime(p)
 	pause := p.fault(plan.PauseAfter)
 	pause.For = length
 	return n.planAt(p, p.plan.Starts, pause)
@@ -38,13 +38,13 @@ func (n *planner) pauseAt(p point, length time.Duration) plan.Plan {
 // pausesAcrossSweep returns the pauses outside locks that outlast a sweep or a redelivery. The usual rounds have long
 // pauses only for holders. The last requests before some work come first, because their replies then go out of date.
 func (g *program) pausesAcrossSweep() (result, error) {
-	e, n := g.planner.programSet, g.planner
-	if e.resend() == 0 {
+	n := g.planner
+	if n.resend()+n.redelivery == 0 {
 		return result{}, nil
 	}
 	// A queue may hold a key of its own during the job, which keeps out no rival that has another job.
 	var nested, points []point
-	for _, work := range e.allFirstWorks() {
+	for _, work := range n.allFirstWorks() {
 		nested = append(nested, slices.DeleteFunc(work.lastReadsBeforeLocks(), point.isUnlocked)...)
 		points = append(points, work.lastUnlocked()...)
 	}
@@ -56,7 +56,11 @@ func (g *program) pausesAcrossSweep() (result, error) {
 	points = slices.DeleteFunc(points, func(p point) bool { return n.applies(round{plan.PauseAfter, long}, p) })
 	var plans []plan.Plan
 	for _, p := range slices.Concat(nested, points) {
-		plans = append(plans, n.pauseAt(p, min(e.takeoverTime(), e.longest/2)))
+		length := min(n.takeoverTime(), max(n.longest/2, n.redeliveryStop, n.stop))
+		room := n.pauseAt(p, length).Stop - finishTime - p.request().At.Round(time.Second)
+		if room > n.period {
+			plans = append(plans, n.pauseAt(p, min(length, room)))
+		}
 	}
 	return result{plans: plans}, nil
 }
@@ -85,18 +89,18 @@ type sweepDuringHold struct {
 
 func (s sweepDuringHold) next() (result, error) {
 	const lead = 200 * time.Millisecond
-	n, e := s.planner, s.planner.programSet
-	if e.period == 0 || e.lease == 0 || !(mixed{job{n}}).hasArrivals() {
+	n := s.planner
+	if n.period == 0 || n.lease == 0 || !n.hasArrivals() {
 		return result{}, nil
 	}
-	arrival := ((e.round-e.workEnd-lead)%e.period + e.period) % e.period
+	arrival := ((n.round-n.workEnd-lead)%n.period + n.period) % n.period
 	o, err := s.lab.try(n.withStop(plan.Plan{Starts: []time.Duration{arrival.Round(time.Millisecond)}}))
 	if err != nil || !o.passes() {
 		return result{}, err
 	}
 	var plans []plan.Plan
 	for _, p := range n.pointsOf(o) {
-		p = p.towardsWork(arrival + e.warmup())
+		p = p.towardsWork(arrival + n.warmup)
 		keepsLock := !p.isUnlocked() && !p.releases() && !p.IsBrokersOwn(p.event)
 		if length := n.delay(p, short); keepsLock && length > lead {
 			plans = append(plans, n.pauseAt(p, length))

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -24,22 +25,26 @@ func numberedPrograms(n int) (programs plan.Programs) {
 	return programs
 }
 
-// programs returns the programs that run together, or nil if the search is that of a single command.
+// programs returns the programs that the search runs. The replay of a plan with several programs runs those.
 func (s Search) programs() plan.Programs {
-	switch named := s.Scales(); {
-	case len(named) > 1, s.isSupervised:
-		return named
-	case s.Only != nil:
-		return s.Only.Programs
+	active := slices.DeleteFunc(s.Scales(), func(scale plan.Scale) bool { return slices.Contains(s.idle, scale) })
+	switch {
+	case len(active) > 1:
+	case len(s.replayed()) > 1:
+		return s.replayed()
 	case s.hasRoles:
-		return numberedPrograms(s.Workers)
+		return numberedPrograms(active[0].Replicas)
 	}
-	return nil
+	return active
 }
+
+// replayed returns the programs that the plan of a replay names, if any.
+func (s Search) replayed() plan.Programs { return cmp.Or(s.Only, &plan.Plan{}).Programs }
 
 // mayHaveRoles reports whether the search may yet take the workers of its one command for different programs.
 func (p *program) mayHaveRoles() bool {
-	isCommand := len(p.Command) > 0 && p.planner.programSet == nil && p.Only == nil
+	programs := p.planner.programs
+	isCommand := len(programs) == 1 && len(p.Deployed()[programs[0].Program].Command) > 0 && p.Only == nil
 	return isCommand && p.Workers > 1 && p.Workers <= plan.MaxReplicas
 }
 

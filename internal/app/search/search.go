@@ -55,8 +55,8 @@ type Search struct {
 
 	// hasRoles is true once the workers of one command have turned out to be different programs.
 	hasRoles bool
-	// isSupervised is true in the search for the restarts of a single named program.
-	isSupervised bool
+	// idle are the programs that have turned out to do nothing.
+	idle plan.Programs
 	// model is the invariant of [options.Options.Serial], once the serial runs have been made. suspects is true if the
 	// user has not asked for it.
 	model    *serial.Model
@@ -93,7 +93,6 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 		if !d.found.hasFailed() {
 			suspicions = append(suspicions, s.excused...)
 		}
-		d.searchRestarts(ctx, learned, runner)
 		cases := d.cases(suspicions)
 		return slices.Concat(d.found.list, suspicions), cases
 	}
@@ -106,7 +105,8 @@ func (s Search) drive(ctx context.Context, runner Runner, before tally) (*driver
 		d := newDriver(ctx, s, runner)
 		d.budget.tally, d.extraRuns = before, before.runs
 		err := d.explore()
-		if !errors.Is(err, ErrRestart) && !errors.Is(err, errRoles) && !errors.Is(err, errModel) {
+		is := func(target error) bool { return errors.Is(err, target) }
+		if !slices.ContainsFunc([]error{ErrRestart, errRoles, errIdle, errModel}, is) {
 			d.found.isFinishing = true
 			err = d.confirmer.resume()
 		}
@@ -114,6 +114,9 @@ func (s Search) drive(ctx context.Context, runner Runner, before tally) (*driver
 		case errors.Is(err, errModel):
 			s.model = d.program.model
 			s.log.rewind()
+		case errors.Is(err, errIdle):
+			s.idle = d.program.idle
+			s.log.forget()
 		case errors.Is(err, errRoles):
 			s.hasRoles = true
 			s.log.forget()

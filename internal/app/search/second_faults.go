@@ -122,7 +122,7 @@ func (c *secondFaults) isRecovery(p point) bool {
 // other programs may bring the work to a rival.
 func (c *secondFaults) rounds() []round {
 	all := []round{{plan.Crash, long}, {plan.LoseReply, long}, {plan.PauseBefore, short}}
-	if c.planner.profile.Fenced || c.planner.programSet != nil {
+	if c.planner.profile.Fenced || c.planner.workload().passesWorkOn {
 		all = append(all, round{plan.PauseBefore, long})
 	}
 	return all
@@ -179,7 +179,7 @@ func (c *secondFaults) next() (r result, _ error) {
 // pairPlans returns any two faults. The report claims nothing about them.
 func (c *secondFaults) pairPlans() (result, error) {
 	plans := c.pairs
-	lacksThirdWorker := c.planner.workers <= 2 && c.planner.programSet == nil
+	lacksThirdWorker := c.planner.workers <= 2 && !c.planner.workload().passesWorkOn
 	if c.anywhere && len(plans) == 0 && lacksThirdWorker && c.planner.workload().hasFixedStop {
 		return untested(NoPairs), nil
 	}

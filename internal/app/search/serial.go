@@ -80,9 +80,9 @@ func (s *serialRuns) everyone() (workers []int) {
 // learnLoop gives each worker the time of one run. Several programs keep one replica each, and get all requests.
 func (s *serialRuns) learnLoop() (err error) {
 	c := s.calibration
-	if programs := c.planner.programSet; programs != nil {
+	if c.planner.workload().passesWorkOn {
 		p := c.alone.plan
-		p.Programs, p.Stop = programs.programs.Minimal(), 2*p.Stop
+		p.Stop *= 2
 		turn := min(s.turn, c.alone.Stop/time.Duration(c.Workers))
 		p.Starts = plan.Staggered(c.Workers, turn, turn)
 		o, err := c.executor.observe(Job{Plan: p})
@@ -136,7 +136,7 @@ func (s *serialRuns) learnJob() error {
 // runSpread lets a day pass between two workers. The timers of an idle server would make that too costly.
 func (s *serialRuns) runSpread() error {
 	c := s.calibration
-	if c.profile.Workload != trace.Job || c.Deployment.UsesServers() {
+	if c.profile.Workload.Serves() || c.Deployment.UsesServers() {
 		return nil
 	}
 	o, err := c.executor.experiment(s.job(s.everyone(), nil, s.turn+plan.ProbeInterval))
@@ -227,7 +227,7 @@ func (s *serialRuns) run(order, commands []int) (*trace.Trace, error) {
 	}
 	for i, worker := range order[:len(order)-1] {
 		overlaps := o.LastActive(worker) >= j.Plan.Starts[order[i+1]-1]
-		if overlaps && s.Profile.Workload == trace.Job && s.turn <= j.Plan.Stop {
+		if overlaps && s.Profile.Workload.Has(trace.Job) && s.turn <= j.Plan.Stop {
 			s.turn = min(4*s.turn+s.Profile.Lease(), j.Plan.Stop+plan.StopGrace+time.Second)
 			return s.run(order, commands)
 		}

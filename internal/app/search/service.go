@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -64,9 +65,11 @@ type revisit struct {
 func (v revisit) next() (result, error) {
 	const minWorkers = 3
 	switch {
+	case v.Commands == 0: // only other programs call the server
+		return result{}, nil
 	case v.Workers < minWorkers:
 		return untested(NoRevisit), nil
-	case v.Shard > 1:
+	case v.Shard > 1, (v.Workers-1)%v.planner.workload().entrances == 0: // the first replica is next
 		return result{}, nil
 	}
 	turn := v.profile.Duration + arrivalGap
@@ -79,38 +82,55 @@ func (n *planner) commandOf(o *outcome, worker int) int {
 	return o.plan.Command(worker-1) % max(n.profile.Commands, 1)
 }
 
+// commandBehind returns the request command that has caused an event. Unless its worker is a request, that is taken to
+// be the command of the latest arrival, or -1 if several have come at once.
+func (n *planner) commandBehind(o *outcome, e *trace.Event) int {
+	if n.profile.Workload.Serves() {
+		return n.commandOf(o, e.Worker)
+	}
+	if slices.Contains(o.plan.Starts[1:], 0) {
+		return -1
+	}
+	arrivals, _ := slices.BinarySearch(o.plan.Starts, e.At-n.warmup)
+	return n.commandOf(o, max(arrivals, 1))
+}
+
 // weighRequests finds the commands that make the server neither lock nor write, as when they are
 // redirected to a login. The server's startup and background work must not pass for evidence.
 func (c *calibration) weighRequests() (r result, _ error) {
 	// offBeat keeps the request from coinciding with the server's timers, whose periods are round numbers.
 	const offBeat = 137 * time.Millisecond
-	if !c.planner.workload().worksOnRequest || !c.mayPass() {
+	if c.Commands == 0 || !c.mayPass() {
 		return r, nil
 	}
 	arrival := c.alone.LastRequest().Truncate(time.Second) + time.Second + offBeat
-	stop := arrival + c.profile.Duration + time.Second
+	stop := arrival + c.planner.warmup + c.profile.Duration + time.Second
 	late, err := c.executor.execute(Job{Plan: plan.Plan{Starts: []time.Duration{arrival}, Stop: stop}})
 	if err != nil {
 		return r, err
 	}
-	background := facts.BackgroundSites(late.Trace, arrival)
+	background := facts.BackgroundSites(late.Trace, arrival+c.planner.warmup)
 	isEffective := map[int]bool{}
 	for _, o := range c.all() {
 		for i := range o.Events {
 			e := &o.Events[i]
 			mayChange := e.Write || e.MayWrite || e.Does(trace.Lock)
-			if mayChange && !e.IsStartup() && !background[e.Site] && !o.Shared {
-				isEffective[c.planner.commandOf(o, e.Worker)] = true
+			if mayChange && e.At >= c.planner.warmup && !background[e.Site] && !o.Shared {
+				isEffective[c.planner.commandBehind(o, e)] = true
 			}
 		}
 	}
 	if len(isEffective) == 0 {
-		r.unproven = cmp.Or(c.evidence.doubt, because(IdleRequests, describeResponses(c.alone.Trace, 1)))
+		responses := describeResponses(c.alone.Trace, entranceOf(c.alone.Trace))
+		r.doubt = cmp.Or(c.evidence.doubt, because(IdleRequests, responses))
+		if c.profile.Workload.Ends() { // no other program has work in which a fault could show a bug
+			r.unproven = r.doubt
+		}
 		return r, nil
 	}
-	for command := range c.Commands {
+	for command, o := range slices.Concat([]*outcome{c.alone}, c.otherCommands) {
 		if !isEffective[command] {
-			r.omit(IdleHandler, command+1, describeResponses(c.together[0].Trace, command+1))
+			r.omit(IdleHandler, command+1, describeResponses(o.Trace, entranceOf(o.Trace)))
 		}
 	}
 	return r, nil

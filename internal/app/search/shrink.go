@@ -15,10 +15,13 @@ func (c *confirmer) shrink(f *finding.Finding) (p plan.Plan, err error) {
 	for worker := len(p.Starts); worker >= 1 && err == nil; worker-- {
 		// After a second fault, the last worker is there to recover.
 		recovers := len(p.Faults) > 1 && !p.Last().Kind.Delays() && worker == len(p.Starts)
-		hasSpareWorker := len(p.Starts) > max(profile.Needed, 1) && !mayNeedEveryCommand && p.Programs == nil
-		if hasSpareWorker && !p.Hits(worker) && !recovers {
-			p, err = c.prefer(p.Without(worker, profile.Commands), p, f)
+		hasSpareWorker := len(p.Starts) > max(profile.Needed, 1) && !mayNeedEveryCommand
+		if smaller, ok := p.Without(worker, profile.Commands); ok && hasSpareWorker && !recovers {
+			p, err = c.prefer(smaller, p, f)
 		}
+	}
+	if err == nil && profile.Needed == 0 { // an invariant that demands work may fail for the lack of a rival
+		p, err = c.dropReplicas(p, f)
 	}
 	segments := p.Order.Segments()
 	for i := len(segments) - 1; i >= max(len(segments)-maxSegments, 0) && err == nil; i-- {
@@ -27,6 +30,21 @@ func (c *confirmer) shrink(f *finding.Finding) (p plan.Plan, err error) {
 		p, err = c.prefer(smaller, p, f)
 	}
 	return p, err
+}
+
+// dropReplicas returns a plan with as few replicas of each program that it names as a finding needs.
+func (c *confirmer) dropReplicas(p plan.Plan, f *finding.Finding) (_ plan.Plan, err error) {
+	for i := range p.Programs {
+		for smaller, ok := p.WithoutReplica(i); ok; smaller, ok = p.WithoutReplica(i) {
+			if p, err = c.prefer(smaller, p, f); err != nil {
+				return p, err
+			}
+			if p.Workers() > smaller.Workers() {
+				break
+			}
+		}
+	}
+	return p, nil
 }
 
 // prefer returns the smaller of two plans if it still shows a finding, and otherwise the current plan.

@@ -25,7 +25,9 @@ type startup struct {
 }
 
 func (s startup) next() (r result, _ error) {
-	writesAtStartup := s.alone.Any(func(e *trace.Event) bool { return e.IsStartup() && changesData(e) })
+	writesAtStartup := s.alone.Any(func(e *trace.Event) bool {
+		return e.At < s.planner.warmup && changesData(e) && s.alone.facts.RoleOf(e.Worker) == trace.Service
+	})
 	if !writesAtStartup || s.Workers == 1 {
 		return r, nil
 	}
@@ -45,7 +47,8 @@ func (s startup) next() (r result, _ error) {
 		return r, err
 	}
 	last := lastStartupWrite(alone.Trace)
-	points := slices.DeleteFunc(s.planner.pointsOf(alone), func(p point) bool { return p.event > last })
+	isOther := func(p point) bool { return p.event > last || p.role() != trace.Service }
+	points := slices.DeleteFunc(s.planner.pointsOf(alone), isOther)
 	plans := s.planner.inRounds(startupRounds, slices.Concat(splitPoints(points)))
 	if excess := len(plans) - maxStartupRuns; excess > 0 && s.Faults < 2 {
 		r.omit(MoreStartupFaults, excess)

@@ -99,6 +99,9 @@ type takeoverRuns struct {
 }
 
 func (t takeoverRuns) next() (r result, _ error) {
+	if t.planner.workload().passesWorkOn { // every run has room for a takeover, and a restart is its newcomer
+		return r, nil
+	}
 	plans := t.shard(t.planner.takeoverPlans(t.targets))
 	if len(plans) == 0 {
 		return r, nil

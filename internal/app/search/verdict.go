@@ -104,7 +104,7 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 	triedLongerRuns := slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == TakeoversCutShort })
 	mayExtendElsewhere := p.Shards > 1 && !triedLongerRuns
 	// A queue gives a job to one worker at a time, so its consumers may compete only through a redelivery.
-	contended := e.figures[finding.FigureContended] > 0 || len(p.planner.redelivered) > 0
+	contended := e.figures[finding.FigureContended] > 0 || p.planner.redelivery > 0
 	lacksLock := e.figures[finding.FigureTaken] == 0 && (p.unchecked || !contended)
 	switch {
 	case e.problem != nil:

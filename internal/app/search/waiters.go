@@ -46,7 +46,7 @@ func (s *waiters) next() (paused result, _ error) {
 				continue
 			}
 			survivable := (p.slack() - trace.NoticeableDelay).Round(time.Millisecond)
-			delay := min(survivable, s.affordable.Round(time.Second))
+			delay := min(survivable, s.affordable.Round(time.Second), s.planner.workload().longestPause/2)
 			if p.isAlone() && delay > s.planner.delay(p, short) && s.planner.applies(r, p) {
 				plans = append(plans, s.planner.withStop(s.planner.withDelay(r, p, delay)))
 				isLimited = isLimited || delay < survivable

@@ -14,8 +14,8 @@ import (
 //	                        ^            ^        ^
 
 // faultPoints moves each point to the request that leads to work, and adds the requests that end that work.
-func (w mixed) faultPoints(c *calmRuns) (points []point) {
-	e := w.programSet
+func (w pipeline) faultPoints(c *calmRuns) (points []point) {
+	e := &w.programSet
 	hasRivals := func(o *outcome) bool { return len(o.plan.Starts) > 1 }
 	runs := append(slices.DeleteFunc(slices.Clone(c.together), hasRivals), c.together[0])
 	add := func(p point) {
@@ -28,7 +28,7 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 		e.noteTime(p)
 	}
 	for _, p := range w.pointsOf(runs...) {
-		add(p.towardsWork(e.warmup()))
+		add(p.towardsWork(e.warmup))
 	}
 	e.workRuns = nil
 	for i, o := range runs {
@@ -42,7 +42,7 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 		}
 		e.workRuns = append(e.workRuns, run)
 		for _, scale := range e.programs {
-			for _, p := range run.endsOfWork(scale.Program, e.warmup()) {
+			for _, p := range run.endsOfWork(scale.Program, e.warmup) {
 				add(p)
 			}
 		}
@@ -55,7 +55,7 @@ func (w mixed) faultPoints(c *calmRuns) (points []point) {
 func (e *programSet) firstWorks(program string) (works []point) {
 	seen := map[trace.Hash]bool{}
 	for _, run := range e.workRuns {
-		for _, work := range run.FirstWorkPerQueue(program, e.warmup()) {
+		for _, work := range run.FirstWorkPerQueue(program, e.warmup) {
 			if !seen[work.Queue] {
 				seen[work.Queue] = true
 				works = append(works, run.at(work.Event))

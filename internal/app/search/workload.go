@@ -7,7 +7,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/format"
-	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -21,7 +20,7 @@ const (
 	defaultFor = 2 * time.Minute
 )
 
-// workload answers every question that depends on the kind of program. No other file asks which kind it is.
+// workload answers the questions that depend on how the work reaches the programs.
 type workload struct {
 	behavior
 	// workTime is how long a worker needs to finish, or 0 if it never does.
@@ -32,26 +31,36 @@ type workload struct {
 	hasFixedStop bool
 	// hasCostlyProbes is true if a probe goes on working when it has reached its goal.
 	hasCostlyProbes bool
-	// waitersGiveUp is true if a worker that waits for a lock may give up and go on without it.
-	waitersGiveUp bool
-	// worksOnRequest is true if only what a request causes counts as work.
-	worksOnRequest bool
-	// hasReplicas is true if a plan may send several workers to one process.
-	hasReplicas bool
+	// passesWorkOn is true if other programs may bring a worker's work to a rival. Every run then has room for that.
+	passesWorkOn bool
+	// entrances is the number of replicas that get the requests in turn, or 0.
+	entrances int
 }
 
 // behavior has the answers that need more than a value. A job has the usual ones.
 type behavior interface {
+	firstRuns
 	soloRuns
 	meetings
 	aftermath
+	redeliveries
 	failures
 }
 
-// soloRuns is how the calibration begins.
-type soloRuns interface {
+// firstRuns is how the calibration begins.
+type firstRuns interface {
 	// firstStop returns the length of the first run, given the user's limit or 0.
 	firstStop(limit time.Duration) time.Duration
+	// longerStop returns the length of a second run, and whether the first run calls for it.
+	longerStop(first *facts.Facts) (time.Duration, bool)
+	// showsMore reports whether that run takes the place of the first.
+	showsMore(longer, first *facts.Facts) bool
+	// learnRoles finds the role of each program in the run that counts. It may shorten the planner's stop.
+	learnRoles(alone *facts.Facts, limit time.Duration) result
+}
+
+// soloRuns is what a run with one replica of each program shows.
+type soloRuns interface {
 	// objection returns why the run of one worker makes a search pointless, or no reason.
 	objection(alone *outcome) reason
 	// activeTime returns how long that worker is at work.
@@ -85,6 +94,14 @@ type aftermath interface {
 	remains(o *outcome) remains
 }
 
+// redeliveries is how the work of a failed worker reaches a rival.
+type redeliveries interface {
+	// claims returns the requests at which a worker may own a job for an unknown time.
+	claims(points []point) []claim
+	// makeRoom lengthens the runs with faults for a takeover. It returns a doubt if they cannot be long enough.
+	makeRoom(c *calibration) (doubt reason, _ error)
+}
+
 // failures is how a report words what has gone wrong.
 type failures interface {
 	// failureOf describes how a worker fails in a calm run.
@@ -94,52 +111,19 @@ type failures interface {
 }
 
 func (n *planner) workload() workload {
-	w := workload{behavior: job{n}, workTime: n.profile.Duration, longestPause: trace.Forever, waitersGiveUp: true}
-	switch n.profile.Workload {
-	case trace.Endless:
+	w := workload{behavior: job{n}, workTime: n.profile.Duration, longestPause: trace.Forever}
+	switch roles := n.profile.Workload; {
+	case roles.IsPipeline():
+		return workload{
+			behavior: pipeline{job{n}}, workTime: n.profile.Duration + n.resend(), longestPause: n.longest,
+			hasFixedStop: true, hasCostlyProbes: true, passesWorkOn: true, entrances: n.entrances,
+		}
+	case roles.Has(trace.Endless):
 		w = workload{behavior: endless{job{n}}, longestPause: plan.MaxDelay, hasFixedStop: true, hasCostlyProbes: true}
-	case trace.Service:
-		w.behavior, w.worksOnRequest, w.hasReplicas = service{job{n}}, true, true
-	case trace.Mixed:
-		w = mixed{job{n}}.traits()
+	case roles.Has(trace.Service):
+		w.behavior, w.entrances = service{job{n}}, n.workers
 	}
 	return w
-}
-
-// declareWorkload adds to a profile what the options say about the workload, and returns the number of workers.
-func declareWorkload(s Search, profile *facts.Profile) (workers int) {
-	if s.Commands > 0 {
-		profile.Workload, profile.Commands, profile.Silence = trace.Service, s.Commands, s.For
-	}
-	if s.programs() != nil { // the workers are then the arrivals
-		arrivals := options.DefaultWorkers
-		if len(s.Scales()) == 1 { // its invariant may allow for no more than one to each replica
-			arrivals = min(arrivals, s.Workers)
-		}
-		profile.Workload, s.Workers = trace.Mixed, arrivals
-	}
-	if s.Commands > 1 { // two workers must also run the same command
-		return min(max(s.Workers, s.Commands+1), plan.MaxWorkers)
-	}
-	return s.Workers
-}
-
-// detectWorkload finds out from the longest run of one worker whether the program ends, and sets the time for which
-// a worker runs. limit is the user's choice of that time, or 0.
-func (n *planner) detectWorkload(alone *outcome, limit time.Duration) result {
-	n.stop = alone.Stop
-	switch {
-	case !alone.Exit(1).Stopped:
-		return result{}
-	case limit > 0:
-		n.profile.Workload = trace.Endless
-		return result{}
-	case alone.LastActive(1) > alone.Stop/2:
-		n.profile.Workload, n.stop = trace.Endless, defaultFor
-		return untested(EndlessProgram, "2 minutes")
-	}
-	// A program that only forgets to close its connections is not waiting for more work.
-	return untested(EndlessProgram, format.Seconds(alone.LastActive(1)))
 }
 
 // arrivalGap is the time between the starts of workers that come one shortly after the other.
@@ -163,7 +147,7 @@ func (n *planner) meetings(alone *facts.Facts) (plans []plan.Plan) {
 // withStop returns a plan with the time at which its workers are stopped.
 func (n *planner) withStop(p plan.Plan) plan.Plan {
 	p.Stop = n.workload().stopOf(p)
-	return n.programSet.cast(p)
+	return n.cast(p, n.programs)
 }
 
 // afterExpiry lets the other workers come when the first worker's lease has ended while it is still
@@ -184,6 +168,26 @@ func (n *planner) afterExpiry(alone *facts.Facts, match func(*facts.Hold) bool) 
 type job struct{ *planner }
 
 func (job) firstStop(limit time.Duration) time.Duration { return cmp.Or(limit, firstStop) }
+
+func (job) longerStop(first *facts.Facts) (time.Duration, bool) {
+	return longestStop, first.Exit(1).Stopped && needsLongerRun(first)
+}
+
+func (job) showsMore(_, _ *facts.Facts) bool { return true }
+
+func (w job) learnRoles(alone *facts.Facts, limit time.Duration) (r result) {
+	switch {
+	case !alone.Exit(1).Stopped:
+		return r
+	case limit > 0:
+	case alone.LastActive(1) > alone.Stop/2:
+		w.stop, r = defaultFor, untested(EndlessProgram, "2 minutes")
+	default: // a program that only forgets to close its connections is not waiting for more work
+		return untested(EndlessProgram, format.Seconds(alone.LastActive(1)))
+	}
+	w.profile.Workload[w.programs[0].Program] = trace.Endless
+	return r
+}
 
 // objection objects to a server that waits for requests, but has no request command.
 func (w job) objection(alone *outcome) reason {
@@ -298,9 +302,11 @@ func (w endless) arrivals(alone *facts.Facts) (all [][]time.Duration) {
 // staggered start, in which the workers have other roles and timers.
 func (w endless) faultPoints(c *calmRuns) []point {
 	all := w.pointsOf(c.together[0])
-	if len(all) == 0 { // all requests seem to be a library's, but a fault may still repeat the work
+	if len(all) > 0 {
+		w.workRuns = []point{all[0].at(0)}
+	} else { // all requests seem to be a library's, but a fault may still repeat the work
 		run := w.firstPoint(c.together[0])
-		all = run.endsOfWork(run.ProgramOf(1), 0)
+		all, w.workRuns = run.endsOfWork(run.ProgramOf(1), 0), []point{run}
 	}
 	if len(c.together) == 1 {
 		return all

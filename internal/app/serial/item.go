@@ -111,7 +111,7 @@ func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
 			it.Kind = trace.LineItem
 		case e.Kind == trace.Response:
 			it.Kind = trace.StatusItem
-		case e.Kind.IsCall() && isAccepted && !isRecorded[i] && !f.Profile.Workload.IsMixed():
+		case e.Kind.IsCall() && isAccepted && !isRecorded[i] && !f.Profile.Workload.IsPipeline():
 			it.Kind = trace.CallItem
 		default:
 			continue

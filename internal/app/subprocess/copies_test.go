@@ -36,7 +36,7 @@ func runOne(t *testing.T, a *runner.App, fresh bool) (lines []string, status int
 
 // isCopied reports whether the runs of the first worker begin with a copy.
 func isCopied(a *runner.App) bool {
-	o := a.Worker.(*group).actors[plan.Replica{}].(*Program).originals[slotOf(1, runner.Origin{})]
+	o := a.Worker.(*group).actors[actorKey{replica: plan.Replica{Number: 1}, identity: 1}].(*Program).originals[slotOf(1, runner.Origin{})]
 	return o != nil && o.Original != nil
 }
 

@@ -14,58 +14,55 @@ import (
 
 // group is the actor of all workers. It passes each worker to the actor of its replica.
 type group struct {
-	// programs has the commands by their names. A single command has no name, and serves for any.
+	// programs has the commands by their names. That of a command is "".
 	programs map[string]options.Program
 	hooks    *Hooks
 	outside  outside
-	// hasRequests is true if the application has request commands.
-	hasRequests bool
 
 	mu     sync.Mutex
-	actors map[plan.Replica]program
+	actors map[actorKey]program
 	// exists says of each path that [group.sourceLine] has tried whether it is there.
 	exists map[string]bool
 }
 
 func newGroup(o Options, hooks *Hooks) *group {
-	g := &group{programs: o.Programs, hooks: hooks, outside: newOutside(), hasRequests: len(o.Requests) > 0}
-	if len(o.Programs) == 0 {
-		g.programs = map[string]options.Program{"": {Command: o.Command}}
-	}
-	g.actors, g.exists = map[plan.Replica]program{}, map[string]bool{}
+	g := &group{programs: o.deployed(), hooks: hooks, outside: newOutside()}
+	g.actors, g.exists = map[actorKey]program{}, map[string]bool{}
 	return g
 }
 
-// actorOf returns the actor of a worker. The replicas of one program share an actor. Among several programs each
-// replica has its own, because a restart gives the same worker number to different replicas.
-func (g *group) actorOf(worker int, s *runner.Setting) program {
-	replica := s.Replica(worker)
-	if !s.Workload.IsMixed() {
-		replica.Number = 0
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.actors[replica] == nil {
-		g.actors[replica] = g.newActor(replica.Program, s)
-	}
-	return g.actors[replica]
+// actorKey gives each replica an actor of its own, because a restart gives one worker number to different replicas.
+type actorKey struct {
+	replica plan.Replica
+	// identity is the replica's $HOLDFAST_WORKER, which changes if a plan has fewer replicas.
+	identity int
+	serves   bool
 }
 
-func (g *group) newActor(name string, s *runner.Setting) program {
-	described, isNamed := g.programs[name]
-	if !isNamed {
-		described = g.programs[""]
+// actorOf returns the actor of a worker.
+func (g *group) actorOf(worker int, s *runner.Setting) program {
+	key := actorKey{s.Replica(worker), s.Identity(worker), s.Serves()}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.actors[key] == nil {
+		g.actors[key] = g.newActor(worker, s)
 	}
+	return g.actors[key]
+}
+
+func (g *group) newActor(worker int, s *runner.Setting) program {
+	name, isNamed := s.ProgramOf(worker), s.Replica(worker).Program != ""
+	described := g.programs[name]
 	p := New(described.Command, g.hooks)
-	p.dir, p.hasTempDir, p.outside = described.Directory, name != "", g.outside
-	if name != "" && userPort() == 0 && !s.Workload.Serves() {
+	p.dir, p.hasTempDir, p.outside = described.Directory, isNamed, g.outside
+	if isNamed && userPort() == 0 && !s.Serves() {
 		p.env = append(p.env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
 	}
-	if name != "" && os.Getenv(beatVariable) == "" {
+	if isNamed && os.Getenv(beatVariable) == "" {
 		p.keepsBeatFile = true
 	}
 	p.env = append(p.env, described.Variables()...)
-	if g.hasRequests && !s.Workload.IsMixed() {
+	if s.Serves() {
 		return newService(p)
 	}
 	return p

@@ -50,14 +50,16 @@ type Options struct {
 
 // NewOptions returns the part of a test's options that describes the programs.
 func NewOptions(o options.Options) Options {
-	programs := map[string]options.Program{}
-	for _, s := range o.Scales() {
-		programs[s.Program] = o.Programs[s.Program]
-	}
+	programs := maps.Clone(o.Programs)
+	maps.DeleteFunc(programs, func(_ string, p options.Program) bool { return p.Replicas != nil && *p.Replicas == 0 })
 	return Options{
 		Command: o.Command, Programs: programs, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
 		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, Seed: o.Seed, Stubs: o.Stubs,
 	}
+}
+
+func (o Options) deployed() map[string]options.Program {
+	return (&options.Options{Command: o.Command, Programs: o.Programs}).Deployed()
 }
 
 func (o Options) servers() (servers []backend.Server, err error) {
@@ -129,7 +131,7 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 	a = &runner.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: cached(o.Redactor())}
 	b.programs = []program{worker}
 	a.SourceLine = worker.sourceLine
-	a.Port, a.Programs = userPort(), slices.Sorted(maps.Keys(o.Programs))
+	a.Port, a.Programs = userPort(), slices.Sorted(maps.Keys(worker.programs))
 	for _, text := range o.Requests {
 		a.Requests = append(a.Requests, NewRequest(text, hooks))
 	}

@@ -146,7 +146,7 @@ func (p *Program) newOriginal(worker int, origin runner.Origin, s *runner.Settin
 func (o *original) isWorthCopying(c *runner.Client) bool {
 	const cheapStart = time.Second / 4
 	isStaleCheck := c.Worker == 0 && !o.origin.IsSetup && o.ReadClock
-	return !isStaleCheck || !c.Workload.IsMixed() || o.CPU > cheapStart
+	return !isStaleCheck || !c.Workload.IsPipeline() || o.CPU > cheapStart
 }
 
 // originalFor returns the original of an actor that starts at begin, or nil.

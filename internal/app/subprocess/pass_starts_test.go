@@ -32,7 +32,8 @@ func TestAServiceThatOpensAPoolAndThenLoadsItsCodeStartsThreeTimes(t *testing.T)
 	needs.Programs(t, "curl")
 	loads, database := newCounter(t), storetest.Postgres(t)
 	t.Setenv("DATABASE", database)
-	source := withPsycopg + "pool = [psycopg.connect(os.environ['DATABASE'])]\nquery('SELECT 1')\n" + loads.python() +
+	source := withPsycopg + "pool = [psycopg.connect(os.environ['DATABASE'])]\nquery('SELECT 1')\n" +
+		"if not 9 < time.time() % 3600 < 60:\n " + loads.python() + // each restart of a server is a fresh start
 		handler(take+"n = call('INCR', 'n')\nquery('SELECT 1')\n"+give+answer)
 	o := Options{Command: script(source), Requests: []string{post}, Real: []string{database}, Once: `ticket \d+`}
 	wantPassWithFewStarts(t, build(t, o), search.Search{Commands: 1}, loads, 3)
@@ -66,7 +67,7 @@ func TestARestartStartsOnceForEachTime(t *testing.T) {
 			worker := starts.python() + "while True:\n call('SET', 'at', time.time())\n time.sleep(10)"
 			a := build(t, NewOptions(options.Options{Programs: named("worker", worker, "clock", sweeper)}))
 			setting := runner.Setting{Seed: 1, Uncopied: runner.Uncopied{LateWorkers: true}}
-			setting.Workload = trace.Mixed
+			setting.Workload = trace.Workload{"worker": trace.Endless, "clock": trace.Endless}
 			if n := wantSameAsFreshIn(t, setting, a, starts, c.plans...) - 1; n != c.restarts {
 				t.Errorf("%d starts after the first, want %d", n, c.restarts)
 			}
@@ -78,7 +79,7 @@ func TestASmallCheckOfSeveralProgramsHasTheRightTime(t *testing.T) {
 	check := `now=$(date) && cat "$HOLDFAST_DIR/output"`
 	a := build(t, NewOptions(options.Options{Programs: named("worker", checksLate, "clock", sweeper), Check: check}))
 	setting := runner.Setting{Seed: 1}
-	setting.Workload = trace.Mixed
+	setting.Workload = trace.Workload{"worker": trace.Endless, "clock": trace.Endless}
 	for range 2 {
 		if recorded := run(t, a, "0s/1m/worker=1,clock=1", setting); recorded.StaleCheck || !recorded.Copied {
 			t.Errorf("stale is %v, and copied is %v", recorded.StaleCheck, recorded.Copied)

@@ -57,7 +57,7 @@ add('c')`
 	a := build(t, Options{Programs: named("mail", source, "worker", source)})
 	for i, isFresh := range []bool{false, false, false, true} {
 		setting := runner.Setting{Fresh: isFresh}
-		setting.Workload = trace.Mixed
+		setting.Workload = trace.Workload{"mail": trace.Job, "worker": trace.Job}
 		recorded := run(t, a, "0s/1m/mail=1,worker=1", setting)
 		steps := strings.Join(stepsOf(recorded), "|")
 		if !strings.Contains(steps, "mail.1 a1 b1|") || !strings.Contains(steps+"|", "worker.1 a2 b2|") {

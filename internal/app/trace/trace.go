@@ -77,6 +77,8 @@ type Conditions struct {
 	// Replicas has the name of each worker, such as "web.2", if the programs have names. A replica that is restarted
 	// is a further worker with the same name.
 	Replicas []string `json:",omitempty"`
+	// Restarts has, for each worker that is a restart, the first worker that was the same replica.
+	Restarts map[int]int `json:",omitempty"`
 	// Stop is when the workers that were still running were stopped.
 	Stop time.Duration
 	// Began is the time from [Epoch] to the first worker's start. Startup is how long the replicas
@@ -185,6 +187,8 @@ type Exit struct {
 	Stopped bool `json:",omitempty"`
 	// OfServer is true if this is the exit of a replica, and not of its request command.
 	OfServer bool `json:",omitempty"`
+	// Listened is true if the worker has listened on a port. It is not set for a worker that is a request.
+	Listened bool `json:",omitempty"`
 }
 
 // Exit returns how a worker ended. Workers are counted from 1.

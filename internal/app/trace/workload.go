@@ -2,47 +2,68 @@ package trace
 
 import "time"
 
-// Workload is the kind of program under test. The stages ask for its traits, and do not compare it with a name.
-type Workload int
+// Role is how a program gets its work.
+type Role int
 
-// The workloads.
+// The roles.
 const (
 	// Job does its work and exits.
-	Job Workload = iota
+	Job Role = iota
 	// Endless runs until it is stopped, as a scheduler or a queue's consumer does.
 	Endless
-	// Service listens on a port, and works when a request command calls it.
+	// Service listens on a port, and works when it is called.
 	Service
-	// Mixed is several programs, each of which may be of any of the other kinds.
-	Mixed
 )
 
-// workloads has the traits of each workload. The methods of the same names define them.
-var workloads = [...]struct{ ends, loops, serves, isMixed bool }{
-	Job:     {ends: true},
-	Endless: {loops: true},
-	Service: {ends: true, serves: true},
-	Mixed:   {loops: true, isMixed: true},
+// Workload has the role of each program under test, by the program's name. The zero value stands for one job.
+type Workload map[string]Role
+
+// RoleOf returns the role of a program. An only program needs no name, and among several, a program that has not been
+// seen to end is [Endless].
+func (w Workload) RoleOf(program string) Role {
+	for name, role := range w {
+		if name == program || !w.IsPipeline() {
+			return role
+		}
+	}
+	if len(w) == 0 {
+		return Job
+	}
+	return Endless
 }
 
-// Ends reports whether a worker ends by itself, so that a worker which keeps running is stuck.
-func (w Workload) Ends() bool { return workloads[w].ends }
+// Has reports whether any program has a role.
+func (w Workload) Has(role Role) bool {
+	for _, other := range w {
+		if other == role {
+			return true
+		}
+	}
+	return len(w) == 0 && role == Job
+}
 
-// Loops reports whether a worker looks for work again and again. Equal requests then recur, many of them find
-// nothing to do or come from a framework, and the workers use up the work that the setup has provided.
-func (w Workload) Loops() bool { return workloads[w].loops }
+// IsPipeline reports whether work may pass from one program to another, so that no single worker shows all of it.
+func (w Workload) IsPipeline() bool { return len(w) > 1 }
+
+// Loops reports whether a run goes on until its stop, because some worker may always find further work. The workers
+// then use up the work that the setup has provided.
+func (w Workload) Loops() bool { return w.IsPipeline() || w.Has(Endless) }
+
+// Ends reports whether a run ends by itself.
+func (w Workload) Ends() bool { return !w.Loops() }
 
 // Serves reports whether a worker is a request command together with a replica's work on that request.
-func (w Workload) Serves() bool { return workloads[w].serves }
+func (w Workload) Serves() bool { return w.Ends() && w.Has(Service) }
 
-// IsMixed reports whether the workers are replicas of different programs.
-func (w Workload) IsMixed() bool { return workloads[w].isMixed }
+// KeepsRunning reports whether the workers of a program go on after their work. Equal requests then recur, and many
+// of them find nothing to do or come from a framework. Any other worker is stuck if it keeps running.
+func (w Workload) KeepsRunning(program string) bool { return w.Loops() && w.RoleOf(program) != Job }
 
 // Calibration is what the runner needs to know about a program from its runs without faults.
 type Calibration struct {
 	Workload Workload
-	// Jobs are those of several programs that exit when they have done their work.
-	Jobs []string `json:",omitempty"`
+	// Idle are the programs that were seen to do nothing. They run only in a plan that names them.
+	Idle []string `json:",omitempty"`
 	// Files are the data files that the program writes outside the run's directory.
 	Files []string `json:",omitempty"`
 	Network

@@ -69,7 +69,7 @@ func TestCostsComeFromRunsLikeThoseOfTheSearch(t *testing.T) {
 	}
 	fresh := search.Job{Fresh: true}
 	for name, c := range map[string]struct {
-		workload trace.Workload
+		workload trace.Role
 		runs     []run
 		want     string
 	}{
@@ -105,7 +105,7 @@ func TestCostsComeFromRunsLikeThoseOfTheSearch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, b := &meter{}, search.Batch{Profile: facts.NewProfile(nil, nil)}
-			b.Profile.Workload = c.workload
+			b.Profile.Workload = trace.Workload{"": c.workload}
 			var traces []*trace.Trace
 			for _, r := range c.runs {
 				recorded := &trace.Trace{WallTime: r.seconds * time.Second}

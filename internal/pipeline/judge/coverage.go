@@ -49,8 +49,6 @@ type Reason string
 const (
 	// RunRemark is the code of several unrelated sentences.
 	RunRemark Reason = "run-remark"
-	// ProbesOfPrograms applies to every test of several programs, and no option changes that.
-	ProbesOfPrograms Reason = "probes-of-programs"
 )
 
 // Orders is what the runs without faults have covered of the orders of requests.

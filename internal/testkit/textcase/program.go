@@ -15,7 +15,21 @@ import (
 )
 
 var workloadNames = map[string]trace.Workload{
-	"job": trace.Job, "endless": trace.Endless, "service": trace.Service, "mixed": trace.Mixed,
+	"job": nil, "endless": {"": trace.Endless}, "service": {"": trace.Service},
+	"mixed": {"web": trace.Service, "worker": trace.Endless, "job": trace.Job},
+}
+
+// workloadName returns the key of [workloadNames] that is nearest to a workload.
+func workloadName(w trace.Workload) string {
+	switch {
+	case w.IsPipeline():
+		return "mixed"
+	case w.Loops():
+		return "endless"
+	case w.Serves():
+		return "service"
+	}
+	return "job"
 }
 
 // Program is what a search knows about an application: the user's options, and the runs without faults.
@@ -89,7 +103,7 @@ func (p *Program) app() *runner.App {
 	if len(p.checks) > 0 {
 		a.Check = runner.Func(nil)
 	}
-	if p.workload == trace.Service {
+	if p.workload.Serves() {
 		a.Requests = make([]runner.Actor, 1)
 	}
 	return a
@@ -115,7 +129,7 @@ func isLearned(t *trace.Trace) bool { return t.Calm && !t.Probed && t.Experiment
 func (p *Program) Learn(more ...*trace.Trace) (*facts.Profile, *facts.Learner) {
 	profile := facts.NewProfile(nil, nil)
 	profile.Workload = p.workload
-	if p.workload == trace.Service {
+	if p.workload.Serves() {
 		profile.Commands = 1
 	}
 	if p.undone != "" {

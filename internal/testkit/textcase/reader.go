@@ -79,7 +79,7 @@ func (r *reader) setConditions(workload trace.Workload, properties []property) e
 	if n := len(r.steps); n > 0 {
 		r.Stop += r.steps[n-1].at.Truncate(time.Second)
 	}
-	if workload != trace.Endless {
+	if workloadName(workload) != "endless" {
 		r.Stop = max(2*r.Stop, 5*time.Minute)
 	}
 	r.ReportsRows = slices.ContainsFunc(r.steps, func(s step) bool { return len(s.rows) > 0 })
@@ -133,7 +133,7 @@ func (r *reader) setExits(workload trace.Workload) {
 		exit, isStated := r.exits[worker]
 		switch {
 		case isStated:
-		case workload == trace.Endless:
+		case workloadName(workload) == "endless":
 			exit = trace.Exit{At: max(r.Stop, r.LastActive(worker)), Stopped: true}
 		default:
 			exit = trace.Exit{At: r.LastActive(worker)}

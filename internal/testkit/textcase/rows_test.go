@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 func TestRowsAreWrittenAsTheyAreRead(t *testing.T) {
@@ -17,7 +15,7 @@ func TestRowsAreWrittenAsTheyAreRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := writeRun(run, trace.Job, nil, time.Millisecond); !strings.Contains(text, strings.Join(rows, "  ")) {
+	if text := writeRun(run, nil, nil, time.Millisecond); !strings.Contains(text, strings.Join(rows, "  ")) {
 		t.Errorf("got\n%s", text)
 	}
 }

@@ -117,10 +117,8 @@ func (d draft) shrink(text, verdict string) string {
 
 func programProperties(s Source, checks []string) string {
 	var text strings.Builder
-	for name, workload := range workloadNames {
-		if workload == s.Profile.Workload && workload != trace.Job {
-			fmt.Fprintf(&text, "workload: %s\n", name)
-		}
+	if name := workloadName(s.Profile.Workload); name != "job" {
+		fmt.Fprintf(&text, "workload: %s\n", name)
 	}
 	if s.Once != "" {
 		fmt.Fprintf(&text, "once: %s\n", secret.Redact(s.Once))

@@ -194,14 +194,15 @@ func (w *writer) eventItems() (items []item) {
 
 // exitItems returns the exits that a reader would not assume.
 func (w *writer) exitItems(workload trace.Workload) (items []item) {
+	isEndless := workloadName(workload) == "endless"
 	for i, exit := range w.Exits {
 		worker, what := i+1, strings.TrimSuffix(fmt.Sprint("exits ", exit.Status), " 0")
-		isAssumed := workload != trace.Endless && exit.Status == 0 && exit.At-w.LastActive(worker) < trace.ReplyTime
+		isAssumed := !isEndless && exit.Status == 0 && exit.At-w.LastActive(worker) < trace.ReplyTime
 		switch {
 		case exit.Killed:
 			what, isAssumed = "is killed", w.Suffered(worker, trace.Crashed)
 		case exit.Stopped:
-			what, isAssumed = "is stopped", workload == trace.Endless && exit.At-w.Stop < trace.ReplyTime
+			what, isAssumed = "is stopped", isEndless && exit.At-w.Stop < trace.ReplyTime
 		}
 		if !isAssumed {
 			items = append(items, item{exit.At + trace.ReplyTime/3, func() {
