@@ -154,7 +154,8 @@ func (f *Facts) usesOfAccesses() []Use {
 			continue
 		}
 		c := call{f.Events[a.Event].Shape, a.Location}
-		changes[c] = changes[c] || previous.Exists() != a.Exists() || !slices.Equal(previous.Tokens, a.Tokens)
+		hasOtherContents := a.Changed || !slices.Equal(previous.Tokens, a.Tokens)
+		changes[c] = changes[c] || previous.Exists() != a.Exists() || hasOtherContents
 		uses[i].Reads, uses[i].Writes = !changes[c] && !a.Exists(), changes[c]
 	}
 	return uses

@@ -251,7 +251,7 @@ func (f *Facts) AsksAfterLoss(h *Hold) bool {
 			break
 		}
 		meansThisHold := e.At < until || slices.Contains(e.Tokens, tokens[0])
-		if e.Worker == h.Worker && e.At > h.To && f.AsksAbout(h, i) && meansThisHold {
+		if e.Worker == h.Worker && e.End() > h.To && f.AsksAbout(h, i) && meansThisHold {
 			// Two acquires with binary arguments do not have the same shape.
 			isAcquire := f.AnyHold(func(next *Hold) bool { return next.Acquire == i && next.Token != h.Token })
 			return !isAcquire

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -83,11 +84,12 @@ func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
 }
 
 // addScriptedLocks adds the keys that behave as locks, although a script creates them without a TTL. Queues create
-// such keys too, so the script must succeed for one worker and fail for another, and the first worker must delete the
-// key.
+// such keys too, so the worker that has created the key must delete it: after the same script has failed for another
+// worker, or before a deadline that it has stored.
 func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 	exists := map[trace.Location]bool{}
 	grants := map[trace.Location]*trace.Event{}
+	deadlines := map[trace.Location]time.Duration{}
 	refused := map[trace.Location]bool{}
 	for i := range t.Accesses {
 		a := &t.Accesses[i]
@@ -103,10 +105,11 @@ func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 		switch {
 		case created && storesToken && mayGrant:
 			grants[key] = e
-			refused[key] = false
+			refused[key], deadlines[key] = false, t.TimeOf(trace.Value{Time: a.Time})
 		case grant == nil:
 		case !a.Exists():
-			if refused[key] && e.Worker == grant.Worker {
+			hasDeadline := a.At < deadlines[key] && len(grant.Objects) == 1 && grant.Got(trace.OK|trace.True)
+			if (refused[key] || hasDeadline) && e.Worker == grant.Worker {
 				keys[key] = true
 			}
 			grants[key] = nil

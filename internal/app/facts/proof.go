@@ -170,10 +170,13 @@ func (f *Facts) writesOnlyWhileHeld(h *Hold, event int) bool {
 	return true
 }
 
-// leadsToCheckedWork reports whether an event is work that the invariant reads, or takes a lock for such work.
+// leadsToCheckedWork reports whether an event is work that the invariant reads, or asks for a lock for such work.
 func (f *Facts) leadsToCheckedWork(event int) bool {
 	action, h := f.ActionAt(event)
-	if action == Acquires {
+	if f.IsRefused(event) {
+		h = f.FindHold(func(h *Hold) bool { return h.Key == f.LockAt(event) })
+	}
+	if action == Acquires || (action == NoAction && h != nil) {
 		return h.Ending == Released && f.guardOf(h) == guardsChecked
 	}
 	return f.IsChecked(event) && f.IsWork(event)

@@ -43,8 +43,8 @@ func (f *Facts) guardOf(h *Hold) (guard Guard) {
 	}
 	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At <= until; i++ {
 		switch e := &f.Events[i]; {
-		case e.Worker != h.Worker || e.IsStartup() || f.TouchesLock(i):
-		case f.IsChecked(i):
+		case e.Worker != h.Worker || e.IsStartup() || f.LockAt(i) == h.Key:
+		case f.IsChecked(i): // the work may also set a marker, which looks like a lock
 			return guardsChecked
 		case f.IsWork(i):
 			guard = guardsWork

@@ -23,8 +23,8 @@ type decoder struct {
 	advisory    func(request string) string
 	// key decodes a key name in the form in which a server reports it.
 	key func(reported string) trace.Key
-	// storedTimes has the times of day in each key.
-	storedTimes map[trace.Location][]int64
+	// contents has what the server has last reported about the values in each key.
+	contents map[trace.Location]string
 }
 
 func newDecoder(redact func(string) string) *decoder {
@@ -38,7 +38,7 @@ func newDecoder(redact func(string) string) *decoder {
 		tokens:          memoize(tokensIn),
 		advisory:        memoize(wire.AdvisoryArguments),
 		key:             memoize(func(reported string) trace.Key { return decodeKey(reported, redact) }),
-		storedTimes:     map[trace.Location][]int64{},
+		contents:        map[trace.Location]string{},
 	}
 }
 
@@ -193,10 +193,16 @@ func decodeKey(reported string, redact func(string) string) trace.Key {
 	return key
 }
 
-// newTime returns the latest time of day in a key's contents that the key did not have before, or 0.
-func (d *decoder) newTime(key trace.Location, contents string) (latest int64) {
-	before, after := d.storedTimes[key], d.times(contents)
-	d.storedTimes[key] = after
+// decodeContents fills in what follows from the values that an access has left in its key.
+func (d *decoder) decodeContents(a *trace.Access, contents string) {
+	if former := d.contents[a.Location]; contents != former {
+		a.Changed, a.Time = true, newTime(d.times(former), d.times(contents))
+		d.contents[a.Location] = contents
+	}
+}
+
+// newTime returns the latest time that was added to a list, or 0.
+func newTime(before, after []int64) (latest int64) {
 	for _, t := range after {
 		if !slices.Contains(before, t) {
 			latest = max(latest, t)

@@ -55,8 +55,10 @@ func (r *run) addAccess(server string, s *history.Server) {
 	a := r.newAccess(server, raw)
 	if a.Verb.Has(trace.Expired) { // Redis notices an expiry only at the next request
 		a.At, a.PTTL = min(a.At, cmp.Or(r.deadlines[a.Location], a.At)), trace.Missing
+		r.decoder.decodeContents(&a, "")
 	} else {
-		a.PTTL, a.Time = s.PTTL, r.decoder.newTime(a.Location, s.Contents)
+		a.PTTL = s.PTTL
+		r.decoder.decodeContents(&a, s.Contents)
 		r.deadlines[a.Location] = a.At + time.Duration(max(s.PTTL, 0))*time.Millisecond
 		if s.Owner != "" {
 			a.Tokens = strings.Split(s.Owner, ",")

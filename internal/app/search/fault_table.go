@@ -53,12 +53,12 @@ var faultTable = []faultRow{
 	},
 	{
 		kind: plan.PauseAfter, rounds: []length{brief, short, long}, applies: delayApplies,
-		duration: (*planner).delay, arrivals: arrivalsAtResume,
+		duration: (*planner).delay, arrivals: arrivalsAtResume, sequels: resumeBeforeRivalWrites,
 	},
 	{kind: plan.SlowCall, rounds: []length{brief, short, long}, applies: slowCallApplies, duration: (*planner).delay},
 	{
 		kind: plan.LoseRequest, rounds: []length{short, long}, applies: lostRequestApplies,
-		endsRenewals: true, leavesState: true, pairRank: 2,
+		sequels: pauseUnlockedWrite, endsRenewals: true, leavesState: true, pairRank: 2,
 	},
 	{kind: plan.LoseReply, rounds: []length{short, long}, applies: lostReplyApplies, leavesState: true, pairRank: 3},
 	{kind: plan.Crash, rounds: []length{short, long}, applies: crashApplies, leavesState: true, pairRank: 4},

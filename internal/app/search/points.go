@@ -339,17 +339,24 @@ func (p point) isWaiting() bool {
 	return p.IsRefused(p.event) || (followsRefusal && !p.TouchesLock(p.event))
 }
 
-// readsBeforeLock reports whether the request reads the invariant's data without a lock.
-func (p point) readsBeforeLock() bool {
-	return p.isUnlocked() && p.IsChecked(p.event) && !p.request().Works()
+// racesOutsideLock reports whether a rival's whole hold may fit between the request and what its worker does next: it
+// reads the invariant's data or a free lock, or it releases a lock before a write of that data.
+func (p point) racesOutsideLock() bool {
+	readsData := !p.holdsLease() && p.IsChecked(p.event) && !p.request().Works()
+	return readsData || (p.releases() && p.precedesUnlockedWrite()) || p.looksBeforeAcquire()
 }
 
-// longestHold returns the longest time for which any worker of the point's run holds a lock that it then releases.
-func (p point) longestHold() (longest time.Duration) {
-	for _, h := range p.Holds {
-		if h.Ending == facts.Released {
-			longest = max(longest, h.To-h.From)
+// precedesUnlockedWrite reports whether the worker's next use of the invariant's data is a write without a lease.
+func (p point) precedesUnlockedWrite() bool {
+	for i := p.event + 1; i < len(p.Events); i++ {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && isTurn(e) && p.IsChecked(i) {
+			return e.Works() && !p.at(i).holdsLease()
 		}
 	}
-	return longest
+	return false
+}
+
+// holdsLease reports whether the worker holds a lock that is more than a marker or a throttle.
+func (p point) holdsLease() bool {
+	return slices.ContainsFunc(p.HeldAt(p.event), func(h *facts.Hold) bool { return p.LockOf(h).IsLease() })
 }

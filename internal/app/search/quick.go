@@ -15,7 +15,7 @@ const (
 	maxQuickFaults       = 36
 	maxQuickExpiryOrders = 16
 	maxQuickRetimings    = 4
-	maxQuickSequels      = 2
+	maxQuickSequels      = 4
 	maxQuickProbes       = 6
 	maxQuickOrders       = 6
 	// Requests that cannot affect the invariant get faults only up to this total.
@@ -63,6 +63,7 @@ var quickRounds = []quickRound{
 	{round{plan.PauseAfter, short}, point.acquires},
 	{round{plan.PauseAfter, short}, point.readsForWrite},
 	{round{plan.PauseAfter, short}, point.releasesEarly},
+	{round{plan.PauseAfter, short}, point.racesOutsideLock},
 	{round{plan.PauseAfter, short}, point.isUnlocked},
 	{round{plan.PauseBefore, short}, point.acquires},
 	{round{plan.Terminate, short}, point.leavesWork},

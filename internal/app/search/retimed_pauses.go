@@ -22,8 +22,8 @@ type retimedPauses struct {
 	// left is the number of plans that the phase may yet return.
 	left    int
 	pending []retimedPause
-	// isDone has the encounters that some run has had, or that a plan was returned for.
-	isDone map[encounter]bool
+	// isDone has the encounters that some run has had, or that were given up. isTried has those with a plan.
+	isDone, isTried map[encounter]bool
 }
 
 // encounter is a way in which a former holder meets its successor.
@@ -37,17 +37,20 @@ type encounter struct {
 type retimedPause struct {
 	encounter
 	plan plan.Plan
+	// distance is the time from the end of the pause to the late request. The less the holder does in between, the
+	// likelier it is to do the same again.
+	distance time.Duration
 }
 
 func newRetimedPauses(limit int) *retimedPauses {
-	return &retimedPauses{left: limit, isDone: map[encounter]bool{}}
+	return &retimedPauses{left: limit, isDone: map[encounter]bool{}, isTried: map[encounter]bool{}}
 }
 
 func (r *retimedPauses) observe(o *outcome) {
 	if len(o.plan.Faults) != 1 || !o.LastFault().Is(trace.Paused) {
 		return
 	}
-	paused := point{Facts: o.facts.Stored().Focused(), plan: o.plan, event: o.LastFault().Event}
+	paused := o.struckPoint()
 	h, resume := paused.hold(), paused.request().At+o.LastFault().For
 	if h == nil || !paused.LockOf(h).IsLease() {
 		return
@@ -58,14 +61,14 @@ func (r *retimedPauses) observe(o *outcome) {
 	next := paused.Successor(h)
 	if overtaking := (encounter{overtaken: paused.class()}); next != nil && next.From < resume {
 		r.isDone[overtaking] = true
-		r.aimLateRequests(paused, next)
+		r.aimLateRequests(paused, resume, next)
 	} else if wait := paused.RivalsPeriod(h); wait > 0 {
-		r.add(overtaking, o.plan, wait)
+		r.add(retimedPause{encounter: overtaking, plan: o.plan}, wait)
 	}
 }
 
 // aimLateRequests plans for each request with which a former holder may change the lock that it has lost.
-func (r *retimedPauses) aimLateRequests(paused point, next *facts.Hold) {
+func (r *retimedPauses) aimLateRequests(paused point, resume time.Duration, next *facts.Hold) {
 	h := paused.hold()
 	paused.AfterEnd(h, func(i int) bool {
 		e := &paused.Events[i]
@@ -74,18 +77,20 @@ func (r *retimedPauses) aimLateRequests(paused point, next *facts.Hold) {
 		case paused.HolderThroughout(i, e.At) != nil:
 			r.isDone[late] = true
 		case next.End >= 0:
-			r.add(late, paused.plan, (paused.Events[next.Acquire].At+paused.Events[next.End].At)/2-e.At)
+			middle := (paused.Events[next.Acquire].At + paused.Events[next.End].At) / 2
+			r.add(retimedPause{late, paused.plan, e.At - resume}, middle-e.At)
 		}
 		return false
 	})
 }
 
 // add plans a pause that is longer by some time, or shorter.
-func (r *retimedPauses) add(goal encounter, p plan.Plan, change time.Duration) {
-	pause := p.Last()
+func (r *retimedPauses) add(p retimedPause, change time.Duration) {
+	pause := p.plan.Last()
 	pause.For = (pause.For + change).Truncate(time.Microsecond)
-	if pause.For > 0 && pause.For < p.Stop {
-		r.pending = append(r.pending, retimedPause{goal, p.WithFaults(pause)})
+	if pause.For > 0 && pause.For < p.plan.Stop {
+		p.plan = p.plan.WithFaults(pause)
+		r.pending = append(r.pending, p)
 	}
 }
 
@@ -96,14 +101,17 @@ func (r *retimedPauses) next() (result, error) {
 	if len(r.pending) == 0 || r.left == 0 {
 		return result{}, nil
 	}
-	// The latest pause is the nearest to the late request, so the holder has the least chance to notice its loss.
-	chosen := r.pending[0]
-	for _, p := range r.pending {
-		if p.late != 0 {
-			chosen = p
+	best := 0
+	for i, p := range r.pending {
+		if p.late != 0 && (r.pending[best].late == 0 || p.distance <= r.pending[best].distance) {
+			best = i
 		}
 	}
-	r.isDone[chosen.encounter] = true
+	chosen := r.pending[best]
+	r.pending = slices.Delete(r.pending, best, best+1)
+	// A late request gets a second plan, because the shorter pause may change what the workers do.
+	r.isDone[chosen.encounter] = r.isTried[chosen.encounter] || chosen.late == 0
+	r.isTried[chosen.encounter] = true
 	r.left--
 	return result{plans: []plan.Plan{chosen.plan}, hasMore: true}, nil
 }

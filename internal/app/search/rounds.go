@@ -83,8 +83,8 @@ func (n *planner) delay(p point, l length) time.Duration {
 	beyond += n.workload().workTime
 	if len(n.profile.Locks) == 0 {
 		slack, beyond = n.delaysWithoutLock()
-	} else if p.readsBeforeLock() { // a rival needs the time for a whole hold
-		slack = max(slack, p.longestHold()*11/10)
+	} else if l == short && p.racesOutsideLock() {
+		slack = max(slack, p.rivalsTurn())
 	}
 	switch {
 	case l == long:

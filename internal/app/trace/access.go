@@ -71,6 +71,8 @@ type Access struct {
 	Fields []Hash `json:",omitempty"`
 	// PTTL is the key's remaining time in milliseconds afterwards, or [Persistent] or [Missing].
 	PTTL int64
+	// Changed is true if the command has changed the values or scores in a small key.
+	Changed bool `json:",omitempty"`
 	// Time is the latest time of day that the command has stored in a small key, in Unix milliseconds, or 0.
 	Time int64 `json:",omitempty"`
 	// Exclusive is true if the command sets a key only if it does not exist.
