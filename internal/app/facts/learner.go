@@ -189,7 +189,8 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	case Released:
 		l.Releases++
 	case Expired:
-		if !isOverdue && !h.IsRenewed() && f.recurs(h) {
+		wasStoppedAtWork := f.Exit(h.Worker).Stopped && l.Released && f.LastActive(h.Worker) < h.To
+		if !isOverdue && !wasStoppedAtWork && !h.IsRenewed() && f.recurs(h) {
 			l.Recurrences++
 		}
 	case HandedBack:

@@ -44,6 +44,9 @@ func (f *Facts) readBefore(earlier Data, first, second Use) (read Use, ok bool) 
 	}
 	previous, read := earlier[len(earlier)-2], earlier[len(earlier)-1]
 	x, y := &f.Events[previous.Event], &f.Events[read.Event]
+	if a == b && x != y { // a client that joins the writes of two tasks in one request also joins their reads
+		return Use{}, false
+	}
 	return read, previous.Reads && read.Reads && x.Equals(y) && mayShareLine(x, y)
 }
 

@@ -322,6 +322,16 @@ func (p point) followsReply() bool {
 	return previous != nil && previous.Kind != trace.File && previous.Answered == p.request().At
 }
 
+// nextRequest returns the worker's next request that a plan can refer to.
+func (p point) nextRequest() (_ point, ok bool) {
+	for i := p.event + 1; i < len(p.Events); i++ {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && isTurn(e) {
+			return p.at(i), true
+		}
+	}
+	return point{}, false
+}
+
 // nextInRedis returns the worker's next request to Redis, or nil.
 func (p point) nextInRedis() *trace.Event {
 	for i := p.event + 1; i < len(p.Events); i++ {

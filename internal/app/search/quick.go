@@ -5,7 +5,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // A quick search is the beginning of the full search. Its faults are the ones that have exposed the bugs of the
@@ -57,9 +56,11 @@ var quickRounds = []quickRound{
 	{round{plan.LoseRequest, short}, point.precedesRelease},
 	{round{plan.LoseRequest, short}, point.acquires}, // the lock may fail open
 	{round{plan.LoseRequest, long}, point.renews},
+	{round{plan.LoseRequest, short}, point.renewsAmongRivals},
 	{round{plan.PauseAfter, long}, point.leavesWork},
 	{round{plan.PauseAfter, long}, point.readsForWrite},
 	{round{plan.PauseAfter, long}, point.checksRelease},
+	{round{plan.PauseAfter, long}, point.precedesOwnerCheck},
 	{round{plan.PauseAfter, short}, point.acquires},
 	{round{plan.PauseAfter, short}, point.readsForWrite},
 	{round{plan.PauseAfter, short}, point.releasesEarly},
@@ -130,7 +131,7 @@ func (p point) leavesWork() bool { return !p.releases() && !p.writesData() }
 
 func (p point) leavesWorkUnrecorded() bool { return p.endsWork }
 
-func (p point) commitsWork() bool { return p.endsWork && p.request().Does(trace.Commit) }
+func (p point) commitsWork() bool { return p.endsWork && p.commits() }
 
 func (p point) isUnlocked() bool { return p.hold() == nil }
 
@@ -142,6 +143,15 @@ func (p point) precedesRelease() bool {
 // checksRelease reports whether the request reads a lock that the next request releases.
 func (p point) checksRelease() bool {
 	return p.TouchesLock(p.event) && !p.request().Write && p.precedesRelease()
+}
+
+// renewsAmongRivals reports whether the request is a renewal in a run whose rivals need no arrival of their own.
+func (p point) renewsAmongRivals() bool { return p.renews() && !p.isAlone() }
+
+// precedesOwnerCheck reports whether a holder next reads its lock, and has work left after that.
+func (p point) precedesOwnerCheck() bool {
+	next, ok := p.nextRequest()
+	return ok && next.tendsLock() && !next.request().Write && !next.checksRelease()
 }
 
 // isBookkeeping reports whether a request belongs to the loop around the work of a program that never ends.
@@ -172,6 +182,9 @@ func (n *planner) quickPlans(points []point) map[string]bool {
 	names := map[string]bool{}
 	n.takeTurns(names, slices.Concat(central, related), maxQuickFaults)
 	n.takeTurns(names, unrelated, maxQuickFaultsWithUnrelated)
+	for _, p := range n.commitPauses(points) {
+		names[p.String()] = true
+	}
 	return names
 }
 

@@ -86,6 +86,9 @@ func (n *planner) delay(p point, l length) time.Duration {
 	} else if l == short && p.racesOutsideLock() {
 		slack = max(slack, p.rivalsTurn())
 	}
+	if p.holdsBackChange() && !p.holdsLease() { // a program that polls must see the rival's commit first
+		slack = max(slack, min(n.period*11/10+time.Second/2, n.workload().longestPause/2))
+	}
 	switch {
 	case l == long:
 		return min(beyond, plan.MaxTime/4).Round(time.Millisecond)
