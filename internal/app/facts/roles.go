@@ -226,7 +226,7 @@ func (l *Learner) roleAlone(pattern string) Role {
 		return RoleData
 	case alwaysFillsCache && !isAlwaysLockedAndReleased:
 		return RoleCache
-	case u.isIdle(l.candidates.Workload):
+	case u.isIdle(lock, l.candidates.Workload):
 		return RoleIdle
 	case lock.Renewed && !u.wanted && !u.exclusive && u.released == 0:
 		return RoleHeartbeat
@@ -242,8 +242,9 @@ func (l *Learner) roleAlone(pattern string) Role {
 
 // isIdle reports whether the keys guard no work. In a program that ends, it is usual that all
 // holders but the first find nothing to do, so a majority of idle holds proves nothing there.
-func (u *keyUsage) isIdle(workload trace.Workload) bool {
-	isMostlyIdle := u.idle*2 > u.holds && workload.Loops()
+func (u *keyUsage) isIdle(lock Lock, workload trace.Workload) bool {
+	guardsInvariant := lock.Proven && lock.Guard == guardsChecked
+	isMostlyIdle := u.idle*2 > u.holds && workload.Loops() && !guardsInvariant
 	isUncontended := u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted
 	return u.idle == u.holds || isMostlyIdle || isUncontended
 }
