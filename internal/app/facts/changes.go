@@ -55,14 +55,14 @@ func (c *change) deadline() (earliest storedTime, ok bool) {
 
 // stamps reports whether the change may store the present time, or any time by a real clock.
 func (c *change) stamps() bool {
-	return (c.isVague && c.hasCutoff()) || slices.ContainsFunc(c.times, func(t storedTime) bool {
+	return (c.isVague && hasCutoff(c.Event)) || slices.ContainsFunc(c.times, func(t storedTime) bool {
 		return t.isReal || (t.at > c.at-stampPrecision && t.at <= c.at+trace.BriefPause)
 	})
 }
 
-// hasCutoff reports whether the change's statement looks for rows with an old time.
-func (c *change) hasCutoff() bool {
-	return slices.ContainsFunc(c.Moments, func(m trace.Moment) bool { return m.IsCutoff })
+// hasCutoff reports whether a statement looks for rows with an old time.
+func hasCutoff(e *trace.Event) bool {
+	return slices.ContainsFunc(e.Moments, func(m trace.Moment) bool { return m.IsCutoff })
 }
 
 // undoes reports whether the change removes what another has claimed, or gives a column its former value back.

@@ -26,6 +26,8 @@ type Claim struct {
 	Acquires, Queries []trace.Hash
 	// Updates are a holder's later changes. They include the Releases.
 	Updates, Releases []trace.Hash
+	// Checks has the queries with which a holder asks whether a row is still its own, each with the usual answer.
+	Checks map[trace.Hash]trace.Hash `json:",omitempty"`
 	// IsSingle is true if the rows are not reported, but the table behaves as one lock.
 	IsSingle bool `json:",omitempty"`
 	// IsReusable is true if a release makes way for the next holder, and does not only finish a job.
@@ -71,4 +73,9 @@ func (f *Facts) competesForClaim() bool {
 // asks reports whether a request is an attempt to make the claim.
 func (c *Claim) asks(e *trace.Event) bool {
 	return slices.Contains(c.Acquires, stepOf(e)) || slices.Contains(c.Queries, stepOf(e))
+}
+
+// tends reports whether a request is like those with which holders update or check their claim.
+func (c *Claim) tends(e *trace.Event) bool {
+	return slices.Contains(c.Updates, stepOf(e)) || c.isCheck(e)
 }

@@ -25,6 +25,9 @@ func (e *claimEvidence) weigh() bool {
 	e.addSteps()
 	e.IsSingle = first.isVague && e.actsAsOneLock()
 	e.IsReusable = e.any(e.followsRelease) && (e.IsSingle || !first.isVague) && e.Store == LeaseRow
+	if e.IsReusable {
+		e.addChecks()
+	}
 	isShared := e.any(func(x *episode) bool { return e.admitsRival(x) && !x.run.IsBroken() })
 	switch {
 	case isShared && !first.isVague, e.Store == SetMember && e.isRegistry():

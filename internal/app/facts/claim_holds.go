@@ -227,7 +227,7 @@ func (f *Facts) addClaimRequests() {
 		}
 		for i := range f.Events {
 			e := &f.Events[i]
-			isRelated := claim.asks(e) || slices.Contains(claim.Updates, stepOf(e))
+			isRelated := claim.asks(e) || claim.tends(e)
 			if isRelated && e.IsRequest() && !f.TouchesLock(i) && !e.Got(trace.NoScript) {
 				f.addClaimRequest(i, &claim, holds)
 			}
@@ -249,9 +249,9 @@ func (f *Facts) addClaimRequest(event int, claim *Claim, holds []*Hold) {
 			rival = h
 		}
 	}
-	isUpdate := slices.Contains(claim.Updates, stepOf(e)) && (!claim.asks(e) || (own != nil && e.At <= own.stands))
+	isHolders := claim.tends(e) && (!claim.asks(e) || (own != nil && e.At <= own.stands))
 	switch {
-	case isUpdate:
+	case isHolders:
 		if own != nil && !f.IsChecked(event) && !changesOtherTable(e, own.claim.object) {
 			f.locks[event] = own.Key
 		}

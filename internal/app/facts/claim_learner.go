@@ -121,14 +121,15 @@ func stepAt(t *trace.Trace, event int) trace.Hash {
 }
 
 // decidingQuery returns the step of the query on which a change depends, or 0. Such a query comes right before the
-// change, and locks the row or does not always lead to the change.
+// change, and locks the row, looks for an expired lease, or does not always lead to the change.
 func (l *claimLearner) decidingQuery(t *trace.Trace, c *change) trace.Hash {
 	i := neighbor(t, c.event, c.object, -1)
 	if i < 0 || c.store != LeaseRow || l.refused[c.Site] {
 		return 0
 	}
 	query := &t.Events[i]
-	decides := query.Does(trace.Lock) || len(l.sequels[query.Site]) > 1
+	looksForExpired := hasCutoff(query) && c.timing() == Deadline
+	decides := query.Does(trace.Lock) || looksForExpired || len(l.sequels[query.Site]) > 1
 	if query.Works() || !decides || c.At-query.End() > trace.BriefPause {
 		return 0
 	}
@@ -145,7 +146,7 @@ func (l *claimLearner) mayAcquire(t *trace.Trace, c *change) bool {
 			return false // it only extends a time, as each use of a session does
 		}
 	}
-	return !c.removes && (l.refused[c.Site] || c.hasCutoff() || c.Does(trace.Lock) || l.decidingQuery(t, c) != 0)
+	return !c.removes && (l.refused[c.Site] || hasCutoff(c.Event) || c.Does(trace.Lock) || l.decidingQuery(t, c) != 0)
 }
 
 func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
@@ -183,7 +184,7 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 // startsAnew reports whether a worker's change has nothing to do with its earlier episode, because any worker polls for
 // it. A worker may claim a job that it has enqueued or rescued, or a row that it has released.
 func (l *claimLearner) startsAnew(x *episode, c *change) bool {
-	looksForWork := l.polls[c.Site] && (c.hasCutoff() || c.Does(trace.Lock) || c.timing() == Deadline)
+	looksForWork := l.polls[c.Site] && (hasCutoff(c.Event) || c.Does(trace.Lock) || c.timing() == Deadline)
 	// A DELETE claims nothing, although another thread of the worker may have polled just before it.
 	followsPoll := l.polls[l.decidingQuery(x.run, c)] && !c.Does(trace.DeleteRows)
 	isPolled := looksForWork || followsPoll

@@ -214,7 +214,7 @@ func (f *Facts) IsAcknowledged(h *Hold) bool {
 // rest cannot form a majority.
 func (f *Facts) ProvesLoss(h *Hold, question int) bool {
 	if e := &f.Events[question]; h.Store == LeaseRow {
-		return h.wasTaken() && isRefusedWrite(e) && e.End() >= h.stands
+		return h.wasTaken() && f.deniesClaim(h, e) && e.End() >= h.stands
 	}
 	if h.Store != RedisQuorum {
 		return slices.ContainsFunc(f.Accesses, func(a trace.Access) bool {

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"net"
 	"slices"
 	"strings"
@@ -176,6 +177,8 @@ func (c *Client) decodeRow(row *wire.Row) trace.Row {
 		if text != v.Text || redact(shown) != shown { // it is a process ID or a secret
 			shown = ""
 		}
+		// Without its prefix, a value has the hash of a reply that consists of it. The empty string is not NULL.
+		text = cmp.Or(strings.TrimPrefix(text, "="), text)
 		return trace.Value{Hash: trace.HashOf(text), Time: v.Time, Shown: shown}
 	}
 	for _, column := range row.Columns {

@@ -228,7 +228,7 @@ func (n *planner) signalsBeforeWrite(p point, signal plan.Fault, lead time.Durat
 // worker next runs a script; the others then come late, because their startup would load that script again. It also
 // can if the worker may rely on a subscription: as a waiter, or for a lock that is not recognized.
 func restartApplies(n *planner, p point, l length) bool {
-	next := p.nextInRedis()
+	next := p.nextOfKind(trace.Redis)
 	switch {
 	case p.request().Kind != trace.Redis || n.deployment.Elects() || next == nil:
 		return false

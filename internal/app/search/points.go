@@ -332,10 +332,10 @@ func (p point) nextRequest() (_ point, ok bool) {
 	return point{}, false
 }
 
-// nextInRedis returns the worker's next request to Redis, or nil.
-func (p point) nextInRedis() *trace.Event {
+// nextOfKind returns the worker's next request to a kind of server, or nil.
+func (p point) nextOfKind(kind trace.Kind) *trace.Event {
 	for i := p.event + 1; i < len(p.Events); i++ {
-		if e := &p.Events[i]; e.Worker == p.request().Worker && e.Kind == trace.Redis {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && e.Kind == kind {
 			return e
 		}
 	}

@@ -137,7 +137,7 @@ func (p point) isUnlocked() bool { return p.hold() == nil }
 
 func (p point) precedesRelease() bool {
 	h := p.hold()
-	return h != nil && h.End >= 0 && p.nextInRedis() == &p.Events[h.End]
+	return h != nil && h.End >= 0 && p.nextOfKind(p.Events[h.End].Kind) == &p.Events[h.End]
 }
 
 // checksRelease reports whether the request reads a lock that the next request releases.
