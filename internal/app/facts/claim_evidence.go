@@ -178,7 +178,17 @@ func (e *claimEvidence) admitsRival(x *episode) bool {
 	if e.Timing == Stamp && e.Timeout == 0 {
 		end = x.first.at + trace.BriefPause
 	}
-	return slices.ContainsFunc(e.rivalsOf(x), func(c *change) bool { return c.at < end })
+	return slices.ContainsFunc(e.rivalsOf(x), func(c *change) bool { return c.at < end && !c.findsFreed(x.first) })
+}
+
+// findsFreed reports whether a change finds a row as it was before a claim, because somebody has released that claim.
+func (c *change) findsFreed(claim *change) bool {
+	if c.row == nil || claim.row == nil || c.row.Key == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(claim.row.Columns, func(claimed trace.Column) bool {
+		return claimed.Changed() && c.row.Column(claimed.Name).Old.Hash != claimed.Old.Hash
+	})
 }
 
 // isRegistry reports whether each worker adds one member of its own to a set, as it does to show that it is alive.

@@ -225,10 +225,13 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 		isWork := f.Profile.Checked[site] || (f.Profile.Guarded[site] && !f.Profile.Unguarded[site])
 		return isWork && slices.Contains(second.missing, site)
 	}
-	// The goal lacks a script whose arguments differ each time. Then the checked data shows that work is lost.
+	// The goal lacks work that is done only once, and a script whose arguments differ each time. Then the work is lost
+	// if a lock keeps the probe from the checked data.
 	isChecked := func(e trace.Event) bool { return f.Profile.Checked[e.Site] }
 	works := func(e *trace.Event) bool { return e.Worker == later && isChecked(*e) }
-	isLockedOut := f.Stuck() != nil && slices.ContainsFunc(f.goal.steps, isChecked) && !f.Any(works)
+	keepsOut := func(i int) bool { return f.Events[i].Worker == later && f.Profile.Locks[f.LockAt(i).Pattern].Released }
+	isRefused := slices.ContainsFunc(f.Refused, keepsOut)
+	isLockedOut := isRefused && slices.ContainsFunc(f.goal.steps, isChecked) && !f.Any(works)
 	bothLoseWork := first != nil && second != nil && (isLockedOut || slices.ContainsFunc(first.missing, isLostWork))
 	if f.excuses(first, f.Workers+1, bothLoseWork) {
 		first = nil
