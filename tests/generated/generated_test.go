@@ -222,7 +222,7 @@ func (t tester) witness(s program.Spec, answer model.Answer) string {
 	if answer.Harm == model.Harmless {
 		t.Fatalf("%s has no witness", s)
 	}
-	if s.Form != program.Sleeper {
+	if s.Form != program.Poller {
 		return answer.Witness.String()
 	}
 	parts := strings.Split(strings.Replace(answer.Witness.String(), "/w1/", "/app.1/", 1), "/")

@@ -173,8 +173,8 @@ func (t tester) testCommands(s program.Spec, m mode) *judge.Report {
 		args = append(args, "--migrate", command("migrate"))
 	}
 	switch procfile := "app: " + command("run") + "\n"; s.Form {
-	case program.Sleeper:
-		procfile += "idle: " + command("sleep") + "\n"
+	case program.Sleeper, program.Poller:
+		procfile += "idle: " + command("accompany") + "\n"
 		args = append(args, "--scale=idle=1")
 		fallthrough
 	case program.Procfile:

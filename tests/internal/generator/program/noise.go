@@ -3,6 +3,7 @@ package program
 import (
 	"fmt"
 	"strings"
+	"time"
 )
 
 // moment is a place in the program at which there may be noise.
@@ -37,6 +38,15 @@ func (t *thread) makeNoise(at moment) {
 		if noise := noises[name][at]; noise != nil {
 			t.readClock()
 			noise(t)
+		}
+	}
+}
+
+// Accompany is the second program of a Procfile, which has nothing to do with the lock. It never returns.
+func (p *Process) Accompany(h Host) error {
+	for t := p.newThread(h); ; t.Sleep(min(2*t.ttl, 30*time.Second)) {
+		if p.Form == Poller {
+			t.bestEffort("LPOP queue:mails")
 		}
 	}
 }

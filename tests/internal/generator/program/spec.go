@@ -43,9 +43,10 @@ const (
 	// Function is a Go function, as for holdfast.Check. A program that needs a database is a command instead.
 	Function = "function"
 	Command  = "command"
-	// Procfile has one line, and Sleeper has a second program that only sleeps.
+	// Procfile has one line. Sleeper has a second program that only sleeps, and Poller one that polls an empty queue.
 	Procfile = "procfile"
 	Sleeper  = "sleeper"
+	Poller   = "poller"
 )
 
 // The servers that can have the lock or the data.
@@ -59,7 +60,7 @@ var Dimensions = []Dimension{
 	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
 	{"commit", []string{"multi", "lua"}, false, func(s *Spec) *string { return &s.Commit }},
 	{"data", []string{Redis, Postgres}, true, func(s *Spec) *string { return &s.Data }},
-	{"form", []string{Function, Command, Procfile, Sleeper}, true, func(s *Spec) *string { return &s.Form }},
+	{"form", []string{Function, Command, Procfile, Sleeper, Poller}, true, func(s *Spec) *string { return &s.Form }},
 	{"lease", []string{"5s", "1s", "1m", "10m"}, true, func(s *Spec) *string { return &s.Lease }},
 	{"length", []string{"short", "instant", "long"}, false, func(s *Spec) *string { return &s.Length }},
 	{"life", []string{Job, Endless, Service, Consumer}, true, func(s *Spec) *string { return &s.Life }},

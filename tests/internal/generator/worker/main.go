@@ -1,6 +1,6 @@
 // Worker is a generated program for holdfast test. Its usage is:
 //
-//	worker run|migrate|setup|check|request|sleep SPEC
+//	worker run|migrate|setup|check|request|accompany SPEC
 package main
 
 import (
@@ -14,13 +14,12 @@ import (
 	"os/signal"
 	"strconv"
 	"syscall"
-	"time"
 
 	"github.com/holdfast-io/holdfast/tests/internal/generator/client"
 	"github.com/holdfast-io/holdfast/tests/internal/generator/program"
 )
 
-var errUsage = errors.New("usage, under holdfast test: worker run|migrate|setup|check|request|sleep SPEC")
+var errUsage = errors.New("usage, under holdfast test: worker run|migrate|setup|check|request|accompany SPEC")
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -62,10 +61,8 @@ func run(args []string) error {
 		return servers.With(p.Check)
 	case "request":
 		return client.Post(&http.Client{Transport: &http.Transport{}}, address)
-	case "sleep":
-		for {
-			time.Sleep(time.Hour)
-		}
+	case "accompany":
+		return servers.With(p.Accompany)
 	}
 	return errUsage
 }
