@@ -228,8 +228,11 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 	// The goal lacks work that is done only once, and a script whose arguments differ each time. Then the work is lost
 	// if a lock keeps the probe from the checked data.
 	isChecked := func(e trace.Event) bool { return f.Profile.Checked[e.Site] }
-	works := func(e *trace.Event) bool { return e.Worker == later && isChecked(*e) }
-	keepsOut := func(i int) bool { return f.Events[i].Worker == later && f.Profile.Locks[f.LockAt(i).Pattern].Released }
+	team := f.Team(later)
+	works := func(e *trace.Event) bool { return slices.Contains(team, e.Worker) && isChecked(*e) }
+	keepsOut := func(i int) bool {
+		return slices.Contains(team, f.Events[i].Worker) && f.Profile.Locks[f.LockAt(i).Pattern].Released
+	}
 	isRefused := slices.ContainsFunc(f.Refused, keepsOut)
 	isLockedOut := isRefused && slices.ContainsFunc(f.goal.steps, isChecked) && !f.Any(works)
 	bothLoseWork := first != nil && second != nil && (isLockedOut || slices.ContainsFunc(first.missing, isLostWork))
