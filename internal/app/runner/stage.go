@@ -129,8 +129,8 @@ func (s *stage) leaveOut(c *Client) {
 // that fails by itself is noticed.
 func (s *stage) restarts(c *Client) bool {
 	isRerun := c.Worker == s.Experiment.Rerun
-	isSupervised := s.first == 1 && (isRerun || s.script.Restarts(c.Worker))
-	if !isSupervised || c.Inconclusive() {
+	mayRestart := s.first == 1 && (isRerun || s.script.Restarts(c.Worker))
+	if !mayRestart || c.Inconclusive() {
 		return false
 	}
 	if !c.Ended() { // a server may still work after its response

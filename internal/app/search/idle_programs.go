@@ -23,7 +23,8 @@ func (c *calibration) findIdlePrograms(first *outcome) error {
 		isReplayed := slices.ContainsFunc(c.replayed(), func(r plan.Scale) bool { return r.Program == s.Program })
 		return isReplayed || slices.Contains(c.planner.schedulers, s.Program) || takesPart(first.Trace, s.Program)
 	})
-	if len(silent) == len(c.planner.programs) || c.hasRoles || c.idle != nil {
+	hasBegunAgain := !slices.Equal(c.planner.programs, c.Scales())
+	if len(silent) == len(c.planner.programs) || hasBegunAgain {
 		return nil
 	}
 	for _, scale := range silent {

@@ -70,7 +70,8 @@ func stateLeftBy(f *facts.Facts, worker int) string {
 		e := &f.Events[i]
 		isChange := e.Checked
 		if e.IsRequest() {
-			isChange = isTurn(e) && mayChange(f, i) && !f.IsBrokersOwn(i)
+			onlyTendsLock := f.TouchesLock(i) && !f.ChangesHold(i)
+			isChange = isTurn(e) && mayChange(f, i) && !onlyTendsLock && !f.IsBrokersOwn(i)
 		}
 		if isChange && e.Worker == worker {
 			step := fmt.Sprintln(e.Line, e.Shape)
@@ -116,11 +117,12 @@ func (d *driver) addRestart(o *outcome) error {
 	return nil
 }
 
-// noteFailingRestart notes a replica that fails when it starts again after a mere crash. Its recovery code may then
-// never have run.
+// noteFailingRestart notes a replica that fails when it starts again, although the fault is over. Its recovery code
+// may then never have run.
 func (e *evidence) noteFailingRestart(o *outcome) {
 	isKnown := slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == RestartFails })
-	if isKnown || len(o.plan.Faults) != 1 || o.plan.Kind() != plan.Crash {
+	isOver := o.plan.Kind() == plan.Crash || o.plan.Last().Then == plan.Restarted
+	if isKnown || len(o.plan.Faults) != 1 || !isOver {
 		return
 	}
 	for worker := 1; worker <= o.Workers; worker++ {

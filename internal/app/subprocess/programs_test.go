@@ -294,6 +294,19 @@ func stepsOf(recorded *trace.Trace) (steps []string) {
 	return steps
 }
 
+// wantSteps demands that [stepsOf] has some steps in their order.
+func wantSteps(t *testing.T, recorded *trace.Trace, want []string) {
+	t.Helper()
+	steps := stepsOf(recorded)
+	for _, step := range want {
+		i := slices.Index(steps, step)
+		if i < 0 {
+			t.Fatalf("%q is missing or out of order in\n%s", step, strings.Join(stepsOf(recorded), "\n"))
+		}
+		steps = steps[i+1:]
+	}
+}
+
 func TestProgramsCallEachOther(t *testing.T) {
 	const calls = `
 import _socket, os, time
@@ -322,14 +335,7 @@ time.sleep(99)`
 		t.Run(cmp.Or(fault, "no fault"), func(t *testing.T) {
 			planned := "0s/15s/api=2,mail=1" + fault
 			first := run(t, a, planned, runner.Setting{Seed: 1, Fresh: true})
-			steps := stepsOf(first)
-			for _, step := range want {
-				i := slices.Index(steps, step)
-				if i < 0 {
-					t.Fatalf("%q is missing or out of order in\n%s", step, strings.Join(stepsOf(first), "\n"))
-				}
-				steps = steps[i+1:]
-			}
+			wantSteps(t, first, want)
 			for range 4 {
 				wantSameTrace(t, first, run(t, a, planned, runner.Setting{Seed: 1}))
 			}

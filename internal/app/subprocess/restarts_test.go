@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
-func TestASingleNamedProgramIsRestarted(t *testing.T) {
+func TestTheWorkersOfACommandAreRestarted(t *testing.T) {
 	const (
 		ownMark = "own = os.environ['HOSTNAME']\n"
 		// work marks its host while it does the job. What follows findsMark runs if a start finds that mark.
@@ -36,13 +36,17 @@ func TestASingleNamedProgramIsRestarted(t *testing.T) {
 			searchCase{requests: []string{post}, code: judge.ExitViolation},
 		},
 		"a worker drops its job": {findsMark + "call('DEL', own)\n" + loop, searchCase{notOmits: search.NoRestart}},
+		"the invariant lets each job run only once": {
+			"if acquire():\n call('INCR', 'n'); print('did job', WORKER); release()",
+			searchCase{has: []string{"only runs twice"}},
+		},
 		"a worker fails at its restart": {
 			findsMark + "raise SystemExit('marked')\n" + loop,
 			searchCase{has: []string{"when it starts again, it fails (exit status 1): marked"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := options.Options{Programs: named("app", c.source), Requests: c.requests, Once: `did job \d+`}
+			o := options.Options{Command: script(c.source), Requests: c.requests, Once: `did job \d+`}
 			o.Quick, o.For = true, 20*time.Second
 			s := search.Search{Options: o, Commands: len(c.requests)}
 			report := searchWithTwoWorkers(t, build(t, NewOptions(o)), s, copies.Config{})
