@@ -19,11 +19,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
-	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
@@ -65,7 +65,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 		"regular expression for the keys, tables, files, lines and calls that may differ from that (repeatable)")
 	fl.BoolVar(&f.Outbound, "outbound", false, "answer HTTP, HTTPS and SMTP to any host inside the simulation")
 	fl.StringVar(&f.Stubs, "stubs", "",
-		"file of WireMock mappings with those answers; implies --outbound (default: 200 and {})")
+		"WireMock file or directory with those answers; implies --outbound (default: 200 and {})")
 	fl.DurationVar(&f.For, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
 	fl.BoolVar(&f.Postgres, "postgres", false,
 		"start PostgreSQL with a virtual clock, at $DATABASE_URL and at port 5432 of any host")
@@ -190,7 +190,7 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 
 // checkStubs makes sure that the stubs are valid, and forward only to servers that the user has named.
 func (f *testFlags) checkStubs() error {
-	stubs, err := outbound.ReadStubs(f.Stubs)
+	stubs, err := wiremock.Read(f.Stubs)
 	if err != nil {
 		return usage(tryTest, "--stubs %v", err)
 	}

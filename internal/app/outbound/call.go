@@ -1,16 +1,20 @@
 // Package outbound answers an application's calls to other services, such as a payment API or a mail server.
 // Everything happens in memory and in virtual time: this package opens no socket and resolves no name.
 //
-// A [Provider] stands for all services of one run. Its connections speak HTTP/1 or SMTP, and [Stubs] have the answers.
+// A [Provider] stands for all services of one run. Its connections speak HTTP/1 or SMTP, and stubs have the answers.
 package outbound
 
 import (
+	"bufio"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
 // MaxCallSize is the size of the largest request or mail.
@@ -23,35 +27,55 @@ const mailMethod = "MAIL"
 type Call struct {
 	// Method and Target are as in "POST pay.test/charges" or "MAIL ann@shop.test".
 	Method, Target string
-	// subject is a mail's subject. request and body are nil for a mail.
+	// subject is a mail's subject. request is nil for a mail.
 	subject string
-	request *http.Request
-	body    []byte
+	request *wiremock.Request
 }
 
 func (c *Call) isMail() bool { return c.request == nil }
+
+func (c *Call) host() string { return (&url.URL{Host: c.request.Host}).Hostname() }
 
 // content returns what a request carries: its query and its body.
 func (c *Call) content() string {
 	if c.isMail() {
 		return c.subject
 	}
-	return strings.TrimSpace(c.request.URL.RawQuery + " " + string(c.body))
+	if c.request.URL.RawQuery == "" { // a large body is not copied
+		return strings.TrimSpace(c.request.Text)
+	}
+	return strings.TrimSpace(c.request.URL.RawQuery + " " + c.request.Text)
 }
+
+// maxContent is how much of its content the line of a call has.
+const maxContent = 4096
 
 // Line returns the call as an invariant sees it. It has no header but a mail's subject, and may have secrets.
 func (c *Call) Line() string {
-	const maxContent = 4096
 	if c.isMail() {
 		return oneLine(c.Method + " " + c.Target + " Subject: " + c.subject)
 	}
 	content := c.content()
 	kept := strings.ToValidUTF8(content[:min(len(content), maxContent)], "?")
 	if kept != content { // different calls must stay different
-		sum := sha256.Sum256([]byte(content))
+		sum := digest(content)
 		kept += fmt.Sprintf(" sha256:%x", sum[:8])
 	}
 	return oneLine(c.Method + " " + c.Target + " " + kept)
+}
+
+// digest returns the hash of some texts with line breaks between them, without a copy of a whole text.
+func digest(texts ...string) [sha256.Size]byte {
+	hash := sha256.New()
+	w := bufio.NewWriter(hash)
+	for i, text := range texts {
+		if i > 0 {
+			_ = w.WriteByte('\n') // a hash does not fail
+		}
+		_, _ = w.WriteString(text)
+	}
+	_ = w.Flush()
+	return [sha256.Size]byte(hash.Sum(nil))
 }
 
 // longWord matches the parts of a path that may be credentials, as in the URL of a webhook.
@@ -77,19 +101,6 @@ func oneLine(text string) string {
 	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text, "?"), isSeparator), " ")
 }
 
-// keyHeaders are the headers by which providers recognize a request that they have executed before.
-var keyHeaders = []string{"Idempotency-Key", "X-Idempotency-Key", "PayPal-Request-Id"}
-
-// idempotencyKey returns the call's key together with its host, or "".
-func (c *Call) idempotencyKey() string {
-	for _, name := range keyHeaders {
-		if !c.isMail() && c.request.Header.Get(name) != "" {
-			return c.request.Host + " " + c.request.Header.Get(name)
-		}
-	}
-	return ""
-}
-
 // isSafe reports whether the call's method only reads; see RFC 9110, section 9.2.1.
 func (c *Call) isSafe() bool {
 	return c.Method == http.MethodGet || c.Method == http.MethodHead || c.Method == http.MethodOptions
@@ -106,6 +117,6 @@ type Result struct {
 	HasEffect bool
 	// IsDefault is true if no stub has matched the request.
 	IsDefault bool
-	// IsReplayed is true if the call has got the stored response of its idempotency key.
-	IsReplayed bool
+	// Untested has what the answer has assumed about the service, as phrases for NOT TESTED.
+	Untested []string
 }

@@ -160,7 +160,7 @@ func (c *Conn) Request(b []byte) (r wire.Request) {
 	c.parser.Feed(b)
 	for _, m := range c.parsed {
 		if m.call != nil {
-			effect, verb := c.provider.stubs.find(m.call).effectOf(m.call)
+			effect, verb := c.provider.effectOf(m.call)
 			r.AddCall(m.call.Method+" "+m.call.Target, m.call.Summary(), m.call.content(), effect, verb)
 		}
 	}
@@ -168,13 +168,13 @@ func (c *Conn) Request(b []byte) (r wire.Request) {
 }
 
 // effectOf returns what a call is expected to do.
-func (s *stub) effectOf(call *Call) (wire.Effect, trace.Verb) {
-	switch {
-	case s.isRead:
+func (p *Provider) effectOf(call *Call) (wire.Effect, trace.Verb) {
+	switch s, _ := p.findStub(call); {
+	case s.IsRead:
 		return wire.Reads, 0
-	case call.isSafe(), !s.succeeds():
+	case call.isSafe(), !s.Succeeds():
 		return wire.MayWrite, 0
-	case call.IsIdempotent(), call.idempotencyKey() != "":
+	case call.IsIdempotent(), keyOf(call, s).value != "":
 		return wire.Writes, trace.Idempotent
 	}
 	return wire.Writes, trace.Add
@@ -202,20 +202,29 @@ func (c *Conn) Write(b []byte) (int, error) {
 }
 
 func (c *Conn) execute(call *Call) {
-	done, s, out := c.observer.Called(call), c.provider.stubs.find(call), &reply{isPending: true}
+	done, out := c.observer.Called(call), &reply{isPending: true}
 	c.send(out)
-	c.provider.execute(call, s, func(r response, result Result) {
-		done(result)
-		*out = reply{bytes: []byte("250 Queued\r\n"), status: "250"}
-		if !call.isMail() {
-			*out = reply{bytes: r.encode(call.request), status: strconv.Itoa(r.status), delay: s.delay}
-			out.closes = call.request.Close
-		}
-		if result.IsReplayed {
-			out.status += " (stored)"
-		}
+	deliver := func(a answer) {
+		done(a.Result)
+		*out = a.replyTo(call)
 		c.flush()
-	})
+	}
+	if err := c.provider.execute(call, deliver); err != nil {
+		*out = reply{}
+		c.fail(err)
+	}
+}
+
+func (a answer) replyTo(call *Call) reply {
+	if call.isMail() {
+		return reply{bytes: []byte("250 Queued\r\n"), status: "250"}
+	}
+	r := reply{status: strconv.Itoa(a.Status), delay: a.delay, closes: call.request.Close}
+	r.bytes = encodeResponse(a.Response, call.request.Request)
+	if a.note != "" {
+		r.status += " (" + a.note + ")"
+	}
+	return r
 }
 
 func (c *Conn) fail(err error) {

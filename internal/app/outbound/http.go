@@ -7,51 +7,41 @@ import (
 	"io"
 	"net/http"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
-// response is a complete HTTP response.
-type response struct {
-	status int
-	header http.Header
-	body   string
-}
-
-func jsonResponse(status int, body string) response {
-	return response{status, http.Header{"Content-Type": {"application/json"}}, body}
-}
-
-func (r response) succeeds() bool { return r.status < http.StatusBadRequest }
-
-// encode returns the bytes with which the response answers a request.
-func (r response) encode(request *http.Request) []byte {
-	if r.status == http.StatusNoContent || r.status == http.StatusNotModified {
-		r.body = ""
+// encodeResponse returns the bytes with which a response answers a request.
+func encodeResponse(r wiremock.Response, request *http.Request) []byte {
+	if r.Status == http.StatusNoContent || r.Status == http.StatusNotModified {
+		r.Body = ""
 	}
 	var b bytes.Buffer
 	whole := http.Response{
-		StatusCode: r.status, ProtoMajor: 1, ProtoMinor: 1, Header: r.header, Request: request, Close: request.Close,
-		ContentLength: int64(len(r.body)), Body: io.NopCloser(strings.NewReader(r.body)),
+		StatusCode: r.Status, ProtoMajor: 1, ProtoMinor: 1, Header: r.Header, Request: request, Close: request.Close,
+		ContentLength: int64(len(r.Body)), Body: io.NopCloser(strings.NewReader(r.Body)),
 	}
 	_ = whole.Write(&b) // a buffer does not fail
 	return b.Bytes()
 }
 
-func readResponse(mock io.Reader, request *http.Request) (response, error) {
+func readResponse(mock io.Reader, request *http.Request) (wiremock.Response, error) {
 	r, err := http.ReadResponse(bufio.NewReader(mock), request)
 	if err != nil {
-		return response{}, err
+		return wiremock.Response{}, err
 	}
 	body, err := io.ReadAll(r.Body)
 	for _, name := range []string{"Connection", "Date"} { // the mock's date is in real time
 		r.Header.Del(name)
 	}
-	return response{r.StatusCode, r.Header, string(body)}, err
+	return wiremock.Response{Status: r.StatusCode, Header: r.Header, Body: string(body)}, err
 }
 
 // encode returns the bytes of the call for a mock.
 func (c *Call) encode() []byte {
 	r := c.request.Clone(c.request.Context())
-	r.Body, r.ContentLength, r.TransferEncoding = io.NopCloser(bytes.NewReader(c.body)), int64(len(c.body)), nil
+	r.Body = io.NopCloser(strings.NewReader(c.request.Text))
+	r.ContentLength, r.TransferEncoding = int64(len(c.request.Text)), nil
 	r.Header.Del("Expect")
 	var b bytes.Buffer
 	_ = r.Write(&b) // a buffer does not fail
@@ -84,8 +74,9 @@ func (c *Conn) readRequest(r *bufio.Reader) error {
 	if strings.EqualFold(request.Header.Get("Expect"), "100-continue") {
 		c.reply("HTTP/1.1 100 Continue\r\n")
 	}
-	body, err := io.ReadAll(request.Body)
-	if err != nil {
+	var body strings.Builder
+	body.Grow(int(min(max(request.ContentLength, 0), MaxCallSize)))
+	if _, err := io.Copy(&body, request.Body); err != nil {
 		return err
 	}
 	if request.Host == "" {
@@ -93,7 +84,8 @@ func (c *Conn) readRequest(r *bufio.Reader) error {
 	}
 	host := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(request.Host), ":80"), ":443")
 	target := host + "/" + strings.TrimPrefix(request.URL.EscapedPath(), "/")
-	call := &Call{Method: request.Method, Target: target, request: request, body: body}
+	whole := &wiremock.Request{Request: request, Text: body.String(), UsesTLS: c.usesTLS}
+	call := &Call{Method: request.Method, Target: target, request: whole}
 	c.parsed = append(c.parsed, message{call: call})
 	return nil
 }

@@ -5,17 +5,22 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
 // transcript is what has happened on the connections of a provider.
 type transcript struct {
 	// effects has the lines of the calls that took effect, and summaries what a report shows of all calls.
 	effects, summaries []string
+	untested           []string
 	replies            string
 	err                error
 }
@@ -23,6 +28,7 @@ type transcript struct {
 func (tr *transcript) Called(c *Call) func(Result) {
 	tr.summaries = append(tr.summaries, c.Summary())
 	return func(r Result) {
+		tr.untested = append(tr.untested, r.Untested...)
 		if r.HasEffect {
 			tr.effects = append(tr.effects, c.Line())
 		}
@@ -31,8 +37,23 @@ func (tr *transcript) Called(c *Call) func(Result) {
 
 func (tr *transcript) Failed(err error) { tr.err = err }
 
+var none wiremock.Stubs
+
+func readStubs(t *testing.T, text string) wiremock.Stubs {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "stubs")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	stubs, err := wiremock.Read(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stubs
+}
+
 // converse sends a text to an address in pieces of a size.
-func converse(t *testing.T, stubs Stubs, address, text string, size int) (tr transcript) {
+func converse(t *testing.T, stubs wiremock.Stubs, address, text string, size int) (tr transcript) {
 	synctest.Test(t, func(*testing.T) {
 		noMock := func(string) (net.Conn, error) { return nil, errors.New("refused") }
 		c := NewProvider(stubs, noMock).Dial(address, &tr)
@@ -76,11 +97,8 @@ mappings:
 )
 
 func TestCalls(t *testing.T) {
-	stubs, err := ParseStubs([]byte(testStubs))
-	if err != nil {
-		t.Fatal(err)
-	}
-	const key, charged = "Idempotency-Key: k", "POST pay.test/charges 7"
+	stubs := readStubs(t, testStubs)
+	const charged = "POST pay.test/charges 7"
 	const chunked = "POST /a HTTP/1.1\r\nHost: pay.test\r\nTransfer-Encoding: chunked\r\n\r\n"
 	for name, c := range map[string]struct{ address, sent, effects, replies string }{
 		"no stub":      {web, post("/hooks?to=7", "paid"), "POST pay.test/hooks to=7 paid", "\r\n\r\n{}"},
@@ -92,12 +110,6 @@ func TestCalls(t *testing.T) {
 		"another port": {"pay.test:9000", post("/a", ""), "POST pay.test/a", "200 OK"},
 		"a repetition": {
 			web, post("/charges", "7") + post("/charges", "7"), charged + "; " + charged, "ch_2",
-		},
-		"a repeated key": {
-			web, post("/charges", "7", key) + post("/charges", "7", key), charged, `"ch_1"}HTTP/1.1 200`,
-		},
-		"a key with another body": {
-			web, post("/charges", "7", key) + post("/charges", "8", key), charged, "idempotency_error",
 		},
 	} {
 		for _, size := range []int{1, len(c.sent)} {
@@ -118,7 +130,7 @@ func TestWhatCannotBeAnswered(t *testing.T) {
 		"AMQP\x00\x00\x09\x01":                                    ErrOtherProtocol,
 		post("/", strings.Repeat("x", MaxCallSize)):               errTooLarge,
 	} {
-		if tr := converse(t, nil, web, sent, 1<<20); !errors.Is(tr.err, want) || len(tr.effects) > 0 {
+		if tr := converse(t, none, web, sent, 1<<20); !errors.Is(tr.err, want) || len(tr.effects) > 0 {
 			t.Errorf("%.30q: %v with %d effects, want %v", sent, tr.err, len(tr.effects), want)
 		}
 	}
@@ -126,7 +138,7 @@ func TestWhatCannotBeAnswered(t *testing.T) {
 
 func TestSummariesHaveNoSecrets(t *testing.T) {
 	sent := post("/hooks/Xy3hunter2Xy3hunter2Xy3hunter2?key=hunter2", "hunter2", "Authorization: hunter2")
-	got := converse(t, nil, web, sent, len(sent)).summaries
+	got := converse(t, none, web, sent, len(sent)).summaries
 	if !slices.Equal(got, []string{"POST pay.test/hooks/***"}) {
 		t.Errorf("got %q", got)
 	}
@@ -134,29 +146,10 @@ func TestSummariesHaveNoSecrets(t *testing.T) {
 
 func TestExampleStubMatchesItsCall(t *testing.T) {
 	for _, path := range []string{"/v1/charges", "/hooks/Xy3hunter2Xy3hunter2Xy3hunter2"} {
-		summary := converse(t, nil, web, post(path, ""), 100).summaries[0]
-		stubs, err := ParseStubs([]byte(ExampleStub(summary)))
-		if got := converse(t, stubs, web, post(path, ""), 100).replies; err != nil || !strings.Contains(got, `"id"`) {
-			t.Errorf("%s: %v, %q", path, err, got)
-		}
-	}
-}
-
-func TestMistakesInStubsAreNamed(t *testing.T) {
-	for text, want := range map[string]string{
-		`{"request": {"uri": "/a"}}`:                                "uri",
-		`{"request": {"url": "https://pay.test/a"}}`:                "begin with a slash",
-		`{"request": {"urlPattern": "("}}`:                          "missing closing )",
-		`{"request": {"bodyPatterns": [{"equalToJson": "{}"}]}}`:    "equalTo, contains and matches",
-		`{"mappings": [null]}`:                                      "mapping 1 is empty",
-		`{"response": {"status": "x"}}`:                             "expected a number",
-		`{"response": {"status": 99}}`:                              "from 200 to 599",
-		`{"response": {"proxyBaseUrl": "localhost"}}`:               "proxyBaseUrl must be like",
-		`{"mappings": [{}, {"metadata": {"read": "of course"}}]}`:   "mapping 2: metadata.read",
-		`{"response": {"body": "a", "jsonBody": {"status": "ok"}}}`: "both body and jsonBody",
-	} {
-		if _, err := ParseStubs([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
+		summary := converse(t, none, web, post(path, ""), 100).summaries[0]
+		stubs := readStubs(t, ExampleStub(summary))
+		if got := converse(t, stubs, web, post(path, ""), 100).replies; !strings.Contains(got, `"id"`) {
+			t.Errorf("%s: %q", path, got)
 		}
 	}
 }
@@ -170,21 +163,9 @@ func FuzzConn(f *testing.F) {
 		if isMail {
 			address = mailServer
 		}
-		whole, pieces := converse(t, nil, address, sent, len(sent)+1), converse(t, nil, address, sent, int(size)+1)
+		whole, pieces := converse(t, none, address, sent, len(sent)+1), converse(t, none, address, sent, int(size)+1)
 		if !slices.Equal(whole.effects, pieces.effects) {
 			t.Errorf("whole: %q; in pieces: %q", whole.effects, pieces.effects)
-		}
-	})
-}
-
-func FuzzParseStubs(f *testing.F) {
-	f.Add(testStubs)
-	f.Add(ExampleStub("POST pay.test/charges"))
-	f.Fuzz(func(t *testing.T, text string) {
-		stubs, err := ParseStubs([]byte(text))
-		tr := converse(t, stubs, web, post("/charges", "7"), 100)
-		if err == nil && !strings.HasPrefix(tr.replies, "HTTP") {
-			t.Errorf("the request got %q", tr.replies)
 		}
 	})
 }

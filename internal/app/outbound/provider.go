@@ -1,10 +1,13 @@
 package outbound
 
 import (
+	"fmt"
 	"net"
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
 // roundTrip is the virtual time of an exchange, as with a real server. Replies arrive at slot nanoseconds past a
@@ -13,14 +16,15 @@ const roundTrip, slot = 600 * time.Microsecond, 952
 
 // Provider is all other services of one run.
 type Provider struct {
-	stubs    Stubs
+	stubs    wiremock.Stubs
 	dialMock func(address string) (net.Conn, error)
 
 	// mu guards the remaining fields, and all connections.
-	mu    sync.Mutex
-	calls int
+	mu        sync.Mutex
+	calls     int
+	scenarios wiremock.Scenarios
 	// executed has the calls with an idempotency key, by that key.
-	executed map[string]*execution
+	executed map[idempotencyKey]*execution
 	// protocols has what each address has turned out to speak.
 	protocols map[string]protocol
 	// arrivals has the times at which replies are on their way, in Unix nanoseconds.
@@ -28,10 +32,10 @@ type Provider struct {
 }
 
 // NewProvider returns the services of a run. dialMock connects to a server that a stub names.
-func NewProvider(stubs Stubs, dialMock func(address string) (net.Conn, error)) *Provider {
+func NewProvider(stubs wiremock.Stubs, dialMock func(address string) (net.Conn, error)) *Provider {
 	return &Provider{
-		stubs: stubs, dialMock: dialMock,
-		executed: map[string]*execution{}, protocols: map[string]protocol{}, arrivals: map[int64]bool{},
+		stubs: stubs, dialMock: dialMock, scenarios: wiremock.Scenarios{},
+		executed: map[idempotencyKey]*execution{}, protocols: map[string]protocol{}, arrivals: map[int64]bool{},
 	}
 }
 
@@ -51,80 +55,76 @@ func (p *Provider) after(delay time.Duration, f func()) (at time.Time) {
 	return at
 }
 
-// execution is a service's work on a call.
-type execution struct {
-	line string
-	// response is nil while a mock works on the call. Then waiting has the functions that get the response.
-	response *response
-	waiting  []func(response)
+// answer is how a service has dealt with a call.
+type answer struct {
+	wiremock.Response
+	Result
+	delay time.Duration
+	// note explains a status that is not the stub's.
+	note string
 }
 
-func (x *execution) await(deliver func(response)) {
-	if x.response == nil {
-		x.waiting = append(x.waiting, deliver)
-	} else {
-		deliver(*x.response)
-	}
+func (a *answer) leaveUntested(format string, args ...any) {
+	a.Untested = append(a.Untested, fmt.Sprintf(format, args...))
 }
 
-func (x *execution) finish(r response) {
-	x.response = &r
-	for _, deliver := range x.waiting {
-		deliver(r)
+// execute passes the answer to a call to deliver, at once unless a mock makes it. It returns an error if the call
+// cannot be answered. The caller holds the mutex.
+func (p *Provider) execute(call *Call, deliver func(answer)) error {
+	s, wireMocks := p.findStub(call)
+	if s.Unsupported != nil {
+		return fmt.Errorf("%s: %w; see docs/reference/stubs.md", s.Name, s.Unsupported)
 	}
-}
-
-// keyReused is the response to a call that has the idempotency key of another call.
-var keyReused = jsonResponse(http.StatusBadRequest,
-	`{"error": {"type": "idempotency_error", "message": "the idempotency key was used for another request"}}`)
-
-// execute passes the response to a call to deliver, at once unless a mock makes it. The caller holds the mutex.
-func (p *Provider) execute(call *Call, s *stub, deliver func(response, Result)) {
-	key := call.idempotencyKey()
-	isRead := s.isRead || call.isSafe()
-	if earlier := p.executed[key]; earlier != nil && !isRead {
-		if earlier.line != call.Line() {
-			deliver(keyReused, Result{})
-			return
-		}
-		earlier.await(func(r response) { deliver(r, Result{IsReplayed: true, IsDefault: s == defaultStub}) })
-		return
+	key := keyOf(call, s)
+	if a, ok := p.answerByKey(call, key); ok {
+		deliver(a)
+		return nil
 	}
-	x := &execution{line: call.Line()}
-	if key != "" && !isRead {
-		p.executed[key] = x
+	a := answer{delay: s.Delay}
+	a.IsDefault = s == defaultStub && !call.isMail()
+	if s != wireMocks {
+		a.leaveUntested("the answer of %s, which WireMock would choose: %s comes first, and has answered. "+
+			"Give one of them a priority", wireMocks.Name, s.Name)
 	}
-	x.await(func(r response) {
-		if !r.succeeds() && !isRead {
-			delete(p.executed, key)
-		}
-		deliver(r, Result{HasEffect: r.succeeds() && !isRead, IsDefault: s == defaultStub && !call.isMail()})
-	})
+	if key.value == "" && hasUndeclaredKey(call, s) {
+		a.leaveUntested("the idempotency key in the calls to %s: it counts only if a stub names its place "+
+			"with metadata.idempotencyKey", call.host())
+	}
+	store := p.reserve(call, key)
+	finish := func(r wiremock.Response) {
+		a.Response, a.HasEffect = r, r.Succeeds() && !isRead(call, s)
+		store(a)
+		deliver(a)
+	}
 	p.calls++
-	if s.mock == "" {
-		x.finish(s.respond(p.calls))
+	p.scenarios.Advance(s)
+	if s.Mock == "" {
+		finish(s.Respond(call.request, p.calls))
 	} else {
-		p.forward(call, s.mock, x)
+		p.forward(call, s.Mock, finish)
 	}
+	return nil
 }
+
+func isRead(call *Call, s *wiremock.Stub) bool { return s.IsRead || call.isSafe() }
 
 // forward lets a mock execute a call, on a connection of its own.
-func (p *Provider) forward(call *Call, address string, x *execution) {
-	badGateway := response{status: http.StatusBadGateway}
+func (p *Provider) forward(call *Call, address string, finish func(wiremock.Response)) {
+	badGateway := wiremock.Response{Status: http.StatusBadGateway}
 	mock, err := p.dialMock(address)
 	if err != nil { // the network makes the run fail
-		x.finish(badGateway)
+		finish(badGateway)
 		return
 	}
 	_, _ = mock.Write(call.encode()) // the read reports any error
 	go func() {                      // ends with the reply, which takes one round trip
 		defer mock.Close()
-		r, err := readResponse(mock, call.request)
+		r, err := readResponse(mock, call.request.Request)
 		if err != nil {
 			r = badGateway
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		x.finish(r)
+		finish(r)
 	}()
 }

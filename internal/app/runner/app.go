@@ -26,8 +26,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/idle"
-	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
@@ -48,7 +48,7 @@ type App struct {
 	// process's private clones of their databases.
 	Servers, Clones Servers
 	// Stubs answer the calls to other services, if the deployment has those answered.
-	Stubs outbound.Stubs
+	Stubs wiremock.Stubs
 	// Migrated is the virtual time that the database's migration has taken. Every run begins after it.
 	Migrated time.Duration
 	// Dir, if not empty, is emptied before each run.

@@ -72,10 +72,8 @@ func (o callObserver) Called(call *outbound.Call) func(outbound.Result) {
 		if result.HasEffect {
 			r.printed = append(r.printed, line)
 		}
-		if host, _, _ := net.SplitHostPort(o.tap.dialed); result.IsReplayed {
-			const assumption = "whether %s honors idempotency keys: holdfast assumes that it does, " +
-				"and has given a repeated key the stored answer"
-			r.remark(r.app.redact(fmt.Sprintf(assumption, host)))
+		for _, remark := range result.Untested {
+			r.remark(r.app.redact(remark))
 		}
 	}
 }

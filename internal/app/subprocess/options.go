@@ -17,9 +17,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
-	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
 // Options describe an application that consists of programs.
@@ -42,7 +42,7 @@ type Options struct {
 	Seed     uint64
 	// Redis has the addresses of further simulated servers as the user wrote them, with any passwords.
 	Redis []string
-	// Stubs is the path of the file with the answers to outbound calls, or "".
+	// Stubs is the path of the file or directory with the answers to outbound calls, or "".
 	Stubs string `json:",omitempty"`
 	// Scratch is a directory that is removed after the test.
 	Scratch string
@@ -141,7 +141,7 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 			*actor, b.programs = command, append(b.programs, command.Program)
 		}
 	}
-	if a.Stubs, err = outbound.ReadStubs(o.Stubs); err != nil {
+	if a.Stubs, err = wiremock.Read(o.Stubs); err != nil {
 		return nil, err
 	}
 	if o.Once != "" {

@@ -1,0 +1,136 @@
+// Package wiremock reads stubs in WireMock's format, and finds the response to a request.
+//
+// A mistake in a file is an error. A stub with a feature of WireMock that this package lacks is loaded all the same,
+// because a team's directory has many stubs that a test never reaches; see [Stub.Unsupported].
+package wiremock
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+)
+
+// Request is an HTTP request with its whole body.
+type Request struct {
+	*http.Request
+	Text    string
+	UsesTLS bool
+}
+
+// form returns the parameters in the body, as far as they are valid.
+func (r *Request) form() url.Values {
+	values, _ := url.ParseQuery(r.Text)
+	return values
+}
+
+// Response is a complete HTTP response.
+type Response struct {
+	Status int
+	Header http.Header
+	Body   string
+}
+
+// JSONResponse returns a response whose body is a JSON text.
+func JSONResponse(status int, body string) Response {
+	return Response{status, http.Header{"Content-Type": {"application/json"}}, body}
+}
+
+// Succeeds reports whether the status is no error.
+func (r Response) Succeeds() bool { return r.Status < http.StatusBadRequest }
+
+// Stub is the response to the requests that meet some conditions.
+type Stub struct {
+	// Name is as in "mapping 2 of stubs.json".
+	Name string
+	// Response may have placeholders, which [Stub.Respond] fills in.
+	Response
+	Delay time.Duration
+	// IsRead is true if the call changes nothing, whatever its method is.
+	IsRead bool
+	// Key returns a request's idempotency key, or "". It is nil unless the stub declares where the key is.
+	Key func(*Request) string
+	// Mock is the address of the server that answers, or "".
+	Mock string
+	// Unsupported is why the stub cannot answer, or nil. A condition that cannot be tested counts as met.
+	Unsupported error
+
+	priority   int
+	conditions []func(*Request) bool
+	path       pathTemplate
+	// expressions has the template's expressions by their text.
+	expressions                       map[string]expression
+	scenario, requiredState, newState string
+}
+
+// unsupported is the error for a valid feature of WireMock that this package lacks.
+type unsupported string
+
+func (feature unsupported) Error() string { return string(feature) + " is not supported" }
+
+// tolerate notes the error of an unsupported feature, and returns any other error.
+func (s *Stub) tolerate(err error) error {
+	if _, ok := errors.AsType[unsupported](err); !ok {
+		return err
+	}
+	s.Unsupported = cmp.Or(s.Unsupported, err)
+	return nil
+}
+
+// IsStateful reports whether the stub's answer may depend on earlier calls.
+func (s *Stub) IsStateful() bool { return s.Mock != "" || s.requiredState != "" }
+
+func (s *Stub) matches(r *Request, states Scenarios) bool {
+	const initialState = "Started"
+	if s.requiredState != "" && s.requiredState != cmp.Or(states[s.scenario], initialState) {
+		return false
+	}
+	return !slices.ContainsFunc(s.conditions, func(holds func(*Request) bool) bool { return !holds(r) })
+}
+
+// Scenarios has the state of each scenario that has left its initial state.
+type Scenarios map[string]string
+
+// Advance notes that a stub has answered.
+func (states Scenarios) Advance(s *Stub) {
+	if s.newState != "" {
+		states[s.scenario] = s.newState
+	}
+}
+
+// Stubs are the stubs of a file or a directory. The zero value has none.
+type Stubs struct {
+	// all is sorted by priority, and otherwise in the order of reading.
+	all []*Stub
+	// prefersLast is true if the last of several matching stubs answers, as in WireMock.
+	prefersLast bool
+}
+
+// Find returns the stub that answers a request, and the stub that WireMock would choose. Both are nil if none matches.
+func (s Stubs) Find(r *Request, states Scenarios) (chosen, wireMocks *Stub) {
+	var first, last *Stub
+	for _, candidate := range s.all {
+		if first != nil && candidate.priority > first.priority {
+			break
+		}
+		if candidate.matches(r, states) {
+			first, last = cmp.Or(first, candidate), candidate
+		}
+	}
+	if s.prefersLast {
+		return last, last
+	}
+	return first, last
+}
+
+// Mocks returns the addresses of the servers to which stubs forward their requests.
+func (s Stubs) Mocks() (addresses []string) {
+	for _, each := range s.all {
+		if each.Mock != "" {
+			addresses = append(addresses, each.Mock)
+		}
+	}
+	return addresses
+}
