@@ -27,11 +27,13 @@ type recording struct {
 	neededFile string
 	// hasConnected is set once the program has been seen with a connection.
 	hasConnected bool
+	// sent counts the bytes of the requests in the steps.
+	sent int
 }
 
 const (
-	// maxRecordedSteps bounds the memory of a recording.
-	maxRecordedSteps = 50_000
+	// maxRecordedSteps and maxRecordedBytes bound the memory of a recording.
+	maxRecordedSteps, maxRecordedBytes = 50_000, 8 << 20
 	// A program that is no service does not show when it is ready. It gets a checkpoint after each step that looks
 	// like the loading of code, if enough time is saved, during the first virtual seconds.
 	loadingCPU, worthwhileCPU, startupTime = 20 * time.Millisecond, 100 * time.Millisecond, 10 * time.Second
@@ -41,6 +43,7 @@ const (
 const (
 	repeatsAfterCall  = "it connects to its own port, or signals itself, before it is ready"
 	repeatsAfterLimit = "its startup waits too often to be recorded"
+	repeatsAfterBytes = "its startup sends too much data to be recorded"
 	repeatsAfterReply = "a reply during its startup differs between runs, such as a database's time, " +
 		"or a login with a password that the URL of --real lacks"
 )
@@ -105,6 +108,9 @@ func (p *Process) awaitRecorded(until int64) error {
 	case r.neededFile != "":
 		p.endRecording("it uses " + r.neededFile + " before it is ready")
 		return p.await(until)
+	case r.sent > maxRecordedBytes:
+		p.endRecording(repeatsAfterBytes)
+		return p.await(until)
 	case isOld || p.options.Disturbed():
 		p.recording = nil
 		return p.await(until)
@@ -137,6 +143,7 @@ func (p *Process) finishStep(until int64) error {
 		if err != nil {
 			return err
 		}
+		p.recording.sent += len(c.out)
 		s.conns = append(s.conns, connState{
 			id: c.id, number: c.number, addr: c.addr, location: c.location, options: c.keepalive.options,
 			out: slices.Clone(c.out), shutDown: shutDown, closed: isHungUp(c.fd), record: c.record,

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -133,6 +134,18 @@ func TestWhatCannotBeAnswered(t *testing.T) {
 		if tr := converse(t, none, web, sent, 1<<20); !errors.Is(tr.err, want) || len(tr.effects) > 0 {
 			t.Errorf("%.30q: %v with %d effects, want %v", sent, tr.err, len(tr.effects), want)
 		}
+	}
+}
+
+func TestLargeBodyIsCopiedOnce(t *testing.T) {
+	const size = 8 << 20
+	sent := keyed("/", strings.Repeat("x", size))
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	tr := converse(t, none, web, sent, 1<<16) // it makes one more copy
+	runtime.ReadMemStats(&after)
+	if copies := (after.TotalAlloc - before.TotalAlloc) / size; copies > 2 || len(tr.effects) != 1 {
+		t.Errorf("got %d copies and %d effects", copies, len(tr.effects))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
@@ -66,7 +67,11 @@ type markedConn struct {
 }
 
 func (m markedConn) Write(b []byte) (int, error) {
-	if !m.protocol.IsSessionControl(b) {
+	// Normalizing an upload would take seconds. If its bytes differ between runs, that only rules out copies.
+	const minUpload = 64 << 10
+	if _, isCall := m.Conn.(*outbound.Conn); isCall && len(b) >= minUpload {
+		m.client.mark(fmt.Sprintf("%x", sha256.Sum256(b)))
+	} else if !m.protocol.IsSessionControl(b) {
 		m.client.mark(string(m.protocol.StableRequest(b)))
 	}
 	return m.Conn.Write(b)

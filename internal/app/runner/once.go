@@ -47,14 +47,14 @@ func (r *run) checkOnce() {
 	seen, reported := map[source][]printedLine{}, map[int]bool{}
 	for _, l := range r.printed {
 		for _, match := range r.matchesIn(l) {
-			key := source{match, l.client.isWorker(), l.call != nil}
+			key := source{match, l.client.isWorker(), l.isCall}
 			reported[r.Events[l.event].Worker] = true
 			before := seen[key]
 			seen[key] = append(before, l)
 			switch {
 			case len(before) == 0:
 				r.noteMatch(l, match)
-			case l.call != nil:
+			case l.isCall:
 				r.noteRepeatedCall(before[0], l)
 				return
 			case len(before) > 1 || !l.mirrors(before[0]):
@@ -88,7 +88,7 @@ func (r *run) noteMatch(l printedLine, text string) {
 	if c := l.client; r.Calm && len(r.Matches) < maxMatches {
 		text = c.normalizeLocked(text)
 		shown := r.app.redactPart(c.normalizeLocked(l.text), text)
-		if l.call != nil {
+		if l.isCall {
 			shown = r.Events[l.event].Shown
 		}
 		r.Matches = append(r.Matches, trace.Match{Worker: c.Worker, Shown: shown})

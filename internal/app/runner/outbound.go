@@ -63,7 +63,7 @@ func (o callObserver) Called(call *outbound.Call) func(outbound.Result) {
 	if !c.isWorker() {
 		return func(outbound.Result) {}
 	}
-	line := printedLine{client: c, at: r.now(), event: event, text: call.Line(), call: call}
+	line := printedLine{client: c, at: r.now(), event: event, text: call.Line(), isCall: true}
 	return func(result outbound.Result) {
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -20,8 +19,8 @@ type printedLine struct {
 	isError bool
 	// event is the line's index in the trace, or -1.
 	event int
-	// call is not nil if the line stands for a call that has taken effect. The event is then its request.
-	call *outbound.Call
+	// isCall is true if the line stands for a call that has taken effect. The event is then its request.
+	isCall bool
 }
 
 // printedLines returns the lines so far. The caller must not change them.

@@ -40,7 +40,7 @@ func (r *run) recordState() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, l := range lines {
-		if l.call != nil {
+		if l.isCall {
 			text := s.client.normalizeLocked(l.text)
 			call := trace.Item{Kind: trace.CallItem, Text: text, Shown: r.Events[l.event].Shown, Event: l.event}
 			s.Items = append(s.Items, call)

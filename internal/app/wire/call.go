@@ -12,7 +12,10 @@ func (r *Request) AddCall(text, summary, content string, effect Effect, verb tra
 	shown.data(summary)
 	r.add(printable(text), shown, effect, trace.Op{Verb: verb})
 	r.Op.Verb |= verb
-	r.Parameters = crc32.Update(r.Parameters, crc32.IEEETable, []byte(content))
+	for piece := make([]byte, 4096); content != ""; { // a large body is not copied whole
+		n := copy(piece, content)
+		r.Parameters, content = crc32.Update(r.Parameters, crc32.IEEETable, piece[:n]), content[n:]
+	}
 	r.Replies++
 }
 
