@@ -78,8 +78,24 @@ func digest(texts ...string) [sha256.Size]byte {
 	return [sha256.Size]byte(hash.Sum(nil))
 }
 
-// longWord matches the parts of a path that may be credentials, as in the URL of a webhook.
-var longWord = regexp.MustCompile(`[\w-]{24,}`)
+var (
+	// longWord matches the parts of a path that may be credentials, as in the URL of a webhook.
+	longWord = regexp.MustCompile(`[\w-]{20,}`)
+	// plainName matches words and short numbers with separators between them, as in v2_payment_method_domains.
+	plainName = regexp.MustCompile(`^(?:(?:[a-z]{1,19}\d{0,2}|\d{0,10})(?:[-_]|$))+$`)
+)
+
+// mayBeSecret reports whether a long word looks generated.
+func mayBeSecret(word string) bool {
+	const minLetters = 24 // a shorter word without digits is rather a name such as createPaymentSession
+	if len(word) < minLetters && !strings.ContainsFunc(word, unicode.IsDigit) {
+		return false
+	}
+	if word == strings.ToUpper(word) {
+		word = strings.ToLower(word)
+	}
+	return !plainName.MatchString(word)
+}
 
 // Summary returns the call for reports. It lacks the query and the body, in which any value may be a secret.
 func (c *Call) Summary() string {
@@ -88,7 +104,7 @@ func (c *Call) Summary() string {
 	}
 	host, path, _ := strings.Cut(c.Target, "/")
 	path = longWord.ReplaceAllStringFunc(path, func(word string) string {
-		if strings.ContainsFunc(word, unicode.IsUpper) && strings.ContainsFunc(word, unicode.IsLower) {
+		if mayBeSecret(word) {
 			return "***"
 		}
 		return word

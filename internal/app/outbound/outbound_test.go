@@ -157,6 +157,19 @@ func TestSummariesHaveNoSecrets(t *testing.T) {
 	}
 }
 
+func TestGeneratedPartsOfPathsAreHidden(t *testing.T) {
+	for word, isHidden := range map[string]bool{
+		"k3v9x2m7q5w8r1t6y4p0": true, "K3V9X2M7Q5W8R1T6Y4P0Z7C2": true, "qwhzkvbnxmrtplsdfgjcyuae": true,
+		"3f2b8c1e-77aa-4c0d-9b1e-5a6c7d8e9f01": true, "hook_k3v9x2m7-q5w8r1t6y4p0": true,
+		"v2_payment_method_configurations": false, "invoice-2026-01-000017": false, "createPaymentSession": false,
+	} {
+		got := converse(t, none, web, post("/"+word, ""), 100).summaries[0]
+		if strings.Contains(got, word) == isHidden {
+			t.Errorf("%s is shown as %s", word, got)
+		}
+	}
+}
+
 func TestExampleStubMatchesItsCall(t *testing.T) {
 	for _, path := range []string{"/v1/charges", "/hooks/Xy3hunter2Xy3hunter2Xy3hunter2"} {
 		summary := converse(t, none, web, post(path, ""), 100).summaries[0]
