@@ -78,6 +78,12 @@ func TestOutbound(t *testing.T) {
 	t.Run("without the flag", func(t *testing.T) {
 		testOutbound(t, nil, "--", "python3", "mail.py", "ssl").want(t, reports.ExitUnknown, "--outbound")
 	})
+	t.Run("an HTTP client that connects early", func(t *testing.T) {
+		const program = `import socket, time; c = socket.create_connection(("api.test", 3000)); time.sleep(1); ` +
+			`c.sendall(b"GET / HTTP/1.0\r\n\r\n"); print(c.recv(12))`
+		testOutbound(t, nil, "--outbound", "--once", "HTTP/1.1 200", together, "--", "python3", "-Sc", program).
+			want(t, reports.ExitViolation, "printed twice")
+	})
 	const mail, ping = "MAIL ann@mail.test Subject: Receipt 7", "POST partner.test/pings"
 	for name, command := range map[string][]string{
 		"STARTTLS":      {mail, "python3", "mail.py", "starttls"},

@@ -42,6 +42,8 @@ type Observer interface {
 	Called(*Call) func(Result)
 	// Failed is called when the service hangs up, because it cannot follow the client.
 	Failed(error)
+	// Misgreeted is called when an address turns out to speak HTTP, after a client there has got SMTP's greeting.
+	Misgreeted()
 }
 
 // Conn is a connection to a service. It is also its own [wire.Decoder]: [Conn.Request] parses the client's bytes, and
@@ -102,7 +104,7 @@ func (p *Provider) Dial(address string, o Observer) *Conn {
 		c.greet()
 	case unknownProtocol:
 		p.after(greetingDelay, func() {
-			if c.protocol == unknownProtocol {
+			if c.protocol == unknownProtocol && p.protocols[address] != httpProtocol && !c.isOver {
 				c.greet()
 			}
 		})
@@ -112,7 +114,7 @@ func (p *Provider) Dial(address string, o Observer) *Conn {
 }
 
 func (c *Conn) greet() {
-	c.protocol = smtpProtocol
+	c.protocol, c.provider.greeted[c.address] = smtpProtocol, true
 	c.send(&reply{bytes: []byte("220 holdfast ESMTP\r\n")})
 }
 
@@ -126,8 +128,13 @@ func (c *Conn) StartTLS(isFirstWrite bool) bool {
 
 // parse turns the client's bytes into messages.
 func (c *Conn) parse(input io.Reader) {
-	limited := &io.LimitedReader{R: input}
+	limited := &io.LimitedReader{R: input, N: MaxCallSize}
 	r, read := bufio.NewReader(limited), c.readCommand
+	if c.protocol == smtpProtocol && c.provider.protocols[c.address] != smtpProtocol {
+		if verb, err := r.Peek(len("EHLO")); err == nil && !isFirstCommand(string(verb)) {
+			c.protocol = unknownProtocol
+		}
+	}
 	if c.protocol != smtpProtocol {
 		c.protocol, read = httpProtocol, c.readRequest
 	}
@@ -202,6 +209,9 @@ func (c *Conn) Write(b []byte) (int, error) {
 }
 
 func (c *Conn) execute(call *Call) {
+	if c.provider.greeted[c.address] && !call.isMail() {
+		c.observer.Misgreeted()
+	}
 	done, out := c.observer.Called(call), &reply{isPending: true}
 	c.send(out)
 	deliver := func(a answer) {

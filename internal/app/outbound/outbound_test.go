@@ -36,6 +36,8 @@ func (tr *transcript) Called(c *Call) func(Result) {
 	}
 }
 
+func (tr *transcript) Misgreeted() { tr.err = errors.New("misgreeted") }
+
 func (tr *transcript) Failed(err error) { tr.err = err }
 
 var none wiremock.Stubs
@@ -109,6 +111,11 @@ func TestCalls(t *testing.T) {
 		"an error":     {web, post("/charges", "stolen"), "", "402"},
 		"a mail":       {mailServer, testMail, "MAIL ann@mail.test Subject: Reçu 7", "250 Queued"},
 		"another port": {"pay.test:9000", post("/a", ""), "POST pay.test/a", "200 OK"},
+		"no recipient": {mailServer, "HELO a\r\nMAIL FROM:<>\r\nDATA\r\nSubject: 7\r\n.\r\n", "", "554"},
+		"a legacy subject, and no empty line": {
+			mailServer, "HELO a\r\nRCPT TO:<b>\r\nDATA\r\nSubject: =?Windows-1252?Q?7_=80?=\r\nThanks\r\n.\r\n",
+			"MAIL b Subject: 7 €", "250 Queued",
+		},
 		"a repetition": {
 			web, post("/charges", "7") + post("/charges", "7"), charged + "; " + charged, "ch_2",
 		},

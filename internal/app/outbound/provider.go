@@ -27,6 +27,8 @@ type Provider struct {
 	executed map[idempotencyKey]*execution
 	// protocols has what each address has turned out to speak.
 	protocols map[string]protocol
+	// greeted has the addresses at which a client has got SMTP's greeting.
+	greeted map[string]bool
 	// arrivals has the times at which replies are on their way, in Unix nanoseconds.
 	arrivals map[int64]bool
 }
@@ -34,8 +36,17 @@ type Provider struct {
 // NewProvider returns the services of a run. dialMock connects to a server that a stub names.
 func NewProvider(stubs wiremock.Stubs, dialMock func(address string) (net.Conn, error)) *Provider {
 	return &Provider{
-		stubs: stubs, dialMock: dialMock, scenarios: wiremock.Scenarios{},
+		stubs: stubs, dialMock: dialMock, scenarios: wiremock.Scenarios{}, greeted: map[string]bool{},
 		executed: map[idempotencyKey]*execution{}, protocols: map[string]protocol{}, arrivals: map[int64]bool{},
+	}
+}
+
+// ExpectHTTP keeps the clients of some addresses from getting SMTP's greeting, however long they are silent.
+func (p *Provider) ExpectHTTP(addresses ...string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, address := range addresses {
+		p.protocols[address] = httpProtocol
 	}
 }
 

@@ -3,17 +3,25 @@ package outbound
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"io"
 	"mime"
-	"net/mail"
 	"net/textproto"
+	"slices"
 	"strings"
+
+	"golang.org/x/text/encoding/charmap"
 )
 
 // mailSession is the state of an SMTP connection; see RFC 5321. The server accepts every login and every mail.
 type mailSession struct {
 	hasGreeted bool
 	recipients []string
+}
+
+// isFirstCommand reports whether a session may begin with a verb.
+func isFirstCommand(verb string) bool {
+	return slices.Contains([]string{"EHLO", "HELO", "NOOP", "QUIT"}, strings.ToUpper(verb))
 }
 
 // readCommand reads the next SMTP command, with the lines that belong to it.
@@ -25,8 +33,7 @@ func (c *Conn) readCommand(r *bufio.Reader) error {
 	}
 	verb, argument, _ := strings.Cut(line, " ")
 	verb = strings.ToUpper(verb)
-	isHello := verb == "EHLO" || verb == "HELO"
-	if !isHello && !c.mail.hasGreeted && verb != "NOOP" && verb != "QUIT" {
+	if !c.mail.hasGreeted && !isFirstCommand(verb) {
 		return ErrOtherProtocol
 	}
 	c.mayStartTLS = verb == "STARTTLS"
@@ -90,6 +97,10 @@ func (c *Conn) readLogin(text *textproto.Reader, arguments []string) error {
 }
 
 func (c *Conn) readMail(text *textproto.Reader) error {
+	if len(c.mail.recipients) == 0 {
+		c.reply("554 No valid recipients")
+		return nil
+	}
 	c.reply("354 End data with <CR><LF>.<CR><LF>")
 	data, err := io.ReadAll(text.DotReader())
 	if err != nil {
@@ -102,13 +113,22 @@ func (c *Conn) readMail(text *textproto.Reader) error {
 
 // subjectOf returns the decoded subject of a mail, or "".
 func subjectOf(data []byte) string {
-	m, err := mail.ReadMessage(bytes.NewReader(data))
-	if err != nil {
-		return ""
-	}
-	subject := m.Header.Get("Subject")
-	if decoded, err := new(mime.WordDecoder).DecodeHeader(subject); err == nil {
+	// Servers take the first line that is no header for the start of the body, so the headers before an error count.
+	header, _ := textproto.NewReader(bufio.NewReader(bytes.NewReader(data))).ReadMIMEHeader()
+	subject, decoder := header.Get("Subject"), mime.WordDecoder{CharsetReader: decodeCharset}
+	if decoded, err := decoder.DecodeHeader(subject); err == nil {
 		return decoded
 	}
 	return subject
+}
+
+// decodeCharset knows the character sets with one byte for each character. The others need a megabyte of tables.
+func decodeCharset(name string, text io.Reader) (io.Reader, error) {
+	normalize := strings.NewReplacer(" ", "", "-", "", "_", "", "cp125", "windows125").Replace
+	for _, encoding := range charmap.All {
+		if c, ok := encoding.(*charmap.Charmap); ok && strings.EqualFold(normalize(c.String()), normalize(name)) {
+			return c.NewDecoder().Reader(text), nil
+		}
+	}
+	return nil, errors.ErrUnsupported
 }

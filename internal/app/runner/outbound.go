@@ -17,10 +17,12 @@ func (r *run) newProvider() *outbound.Provider {
 	if !r.setting.Outbound {
 		return nil
 	}
-	return outbound.NewProvider(r.app.Stubs, func(address string) (net.Conn, error) {
+	p := outbound.NewProvider(r.app.Stubs, func(address string) (net.Conn, error) {
 		conn, _, err := r.realServers().Dial(address) // the front end has made sure that the user has named it
 		return conn, err
 	})
+	p.ExpectHTTP(r.setting.WebServers...)
+	return p
 }
 
 // dialProvider returns nil unless the run answers for the service at an address. It never answers the check or a
@@ -86,4 +88,11 @@ func (o callObserver) Failed(err error) {
 	} else {
 		c.Unknown(fmt.Sprintf("the program's call to %s cannot be answered: %v", address, err))
 	}
+}
+
+// Misgreeted repeats the run without the greeting.
+func (o callObserver) Misgreeted() {
+	r := o.tap.client.run
+	r.locked(func() { r.WebServers = appendNew(slices.Clip(r.WebServers), o.tap.dialed) })
+	r.restart.Store(true)
 }

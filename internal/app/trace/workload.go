@@ -89,4 +89,6 @@ type Network struct {
 	RequiresTLS bool `json:",omitempty"`
 	// OwnPorts are ports at which the application calls itself before it listens. No stub answers there.
 	OwnPorts []int `json:",omitempty"`
+	// WebServers are addresses whose HTTP clients are silent at first, as if they waited for a mail server.
+	WebServers []string `json:",omitempty"`
 }
