@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -101,6 +102,20 @@ func TestOutbound(t *testing.T) {
 			testOutbound(t, nil, append(flags, command[1:]...)...).want(t, reports.ExitViolation, "took effect twice")
 		})
 	}
+}
+
+func TestBundleServesAsClientCertificateAndAsAuthority(t *testing.T) {
+	needs.Programs(t, "curl", "openssl")
+	dir := t.TempDir()
+	create := exec.Command("openssl", strings.Fields(
+		"req -x509 -newkey ed25519 -nodes -subj /CN=shop -keyout shop.key -out bundle.pem")...)
+	create.Dir = dir
+	if out, err := create.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const args = "--outbound --workers 2 --once POST --plan=0s,0s/1m -- " +
+		"curl -sS -d7 --cert bundle.pem --key shop.key --cacert bundle.pem https://bank.test"
+	testIn(t, dir, needApplications(t), strings.Fields(args)...).want(t, reports.ExitViolation, "took effect twice")
 }
 
 func TestPostgresWithTLS(t *testing.T) {

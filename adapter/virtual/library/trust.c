@@ -38,25 +38,50 @@ static int is_private_bundle(const char *name) {
 	return names_authority && !strcasestr(name, "key");
 }
 
-static void append_file(int to, int dir, const char *path) {
+// A name such as client-bundle.pem may also mean a client's own chain, whose first certificate must fit its key. So the
+// authority comes second, unless a program may take just one authority from the file.
+static int keeps_first(const char *name, enum bundle_reader reader) {
+	if (is_public_bundle(name)) return 0;
+	int may_be_single = has_word(name, "ca") || strcasestr(name, "root");
+	return reader == TLS_LIBRARY || !may_be_single || strcasestr(name, "client");
+}
+
+static void append_file(int to, int dir, const char *path, long offset) {
 	char buffer[4096];
 	int from = KERNEL(SYS_openat, dir, path, O_RDONLY);
-	for (long n; (n = KERNEL(SYS_read, from, buffer, sizeof buffer)) > 0;) KERNEL(SYS_write, to, buffer, n);
+	for (long n; (n = KERNEL(SYS_pread64, from, buffer, sizeof buffer, offset)) > 0; offset += n)
+		KERNEL(SYS_write, to, buffer, n);
 	KERNEL(SYS_close, from);
 }
 
-// merge names a copy of a bundle that begins with the authority, and reports whether there is one. The end of the
-// copy is the bundle's, because some programs look there for a certificate that they would otherwise append.
-static int merge(int dir, const char *path, const char *private, char merged[PATH_MAX]) {
+// append_first copies a file up to the end of its first certificate, and returns that offset, or else 0.
+static long append_first(int to, int dir, const char *path) {
+	static const char last_line[] = "-----END CERTIFICATE-----";
+	static char start[32 << 10];
+	int from = KERNEL(SYS_openat, dir, path, O_RDONLY);
+	long n = KERNEL(SYS_read, from, start, sizeof start);
+	KERNEL(SYS_close, from);
+	const char *end = n > 0 ? memmem(start, n, last_line, strlen(last_line)) : NULL;
+	if (!end) return 0;
+	long length = end - start + strlen(last_line);
+	KERNEL(SYS_write, to, start, length);
+	KERNEL(SYS_write, to, "\n", 1);
+	return length;
+}
+
+// merge names a copy of a bundle that has the authority first or second, and reports whether there is one. It is not
+// appended, because some programs look at the end for a certificate that they would otherwise append.
+static int merge(int dir, const char *path, const char *private, int is_second, char merged[PATH_MAX]) {
 	struct stat s;
 	if (KERNEL(SYS_newfstatat, dir, path, &s) || !S_ISREG(s.st_mode)) return 0;
 	char authority[PATH_MAX];
 	snprintf(authority, PATH_MAX, "%s/" PEM_FILE, private);
-	snprintf(merged, PATH_MAX, "%s/bundle-%lx-%lx-%lx", private, s.st_ino, s.st_size, s.st_mtime);
+	snprintf(merged, PATH_MAX, "%s/bundle-%lx-%lx-%lx-%d", private, s.st_ino, s.st_size, s.st_mtime, is_second);
 	int fd = KERNEL(SYS_openat, AT_FDCWD, merged, O_WRONLY | O_CREAT | O_EXCL, 0600);
 	if (fd < 0) return fd == -EEXIST;
-	append_file(fd, AT_FDCWD, authority);
-	append_file(fd, dir, path);
+	long offset = is_second ? append_first(fd, dir, path) : 0;
+	append_file(fd, AT_FDCWD, authority, 0);
+	append_file(fd, dir, path, offset);
 	KERNEL(SYS_close, fd);
 	return 1;
 }
@@ -74,5 +99,5 @@ const char *trusted_path(int dir, const char *path, enum bundle_reader reader) {
 		snprintf(replacement, PATH_MAX, "%s/%s", private, is_key_store ? KEY_STORE_FILE : PEM_FILE);
 		return replacement;
 	}
-	return merge(dir, path, private, replacement) ? replacement : path;
+	return merge(dir, path, private, keeps_first(name, reader), replacement) ? replacement : path;
 }
