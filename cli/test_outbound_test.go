@@ -104,6 +104,18 @@ func TestOutbound(t *testing.T) {
 	}
 }
 
+func TestErrorStatuses(t *testing.T) {
+	const before, after = "--plan=0s,1s/1m/w1/error-before/2/0s", "--plan=0s,1s/1m/w1/error-after/2/0s"
+	retry := func(flag string, args ...string) result {
+		flags := []string{flag, "--first", "--outbound", "--once", "POST", "--", "python3", "-S", "retry.py"}
+		return testOutbound(t, nil, append(flags, args...)...)
+	}
+	retry("--quick", "504").want(t, reports.ExitViolation, "write-resent", "-> 504", "error-after")
+	retry(after, "504", "order-7").want(t, reports.ExitExpected, "honors idempotency keys")
+	retry(before, "503").want(t, reports.ExitExpected)
+	retry("--plan=0s,1s/1m/w1/error-after/1/0s", "504").want(t, reports.ExitUnknown, "error-after is not at")
+}
+
 func TestBundleServesAsClientCertificateAndAsAuthority(t *testing.T) {
 	needs.Programs(t, "curl", "openssl")
 	dir := t.TempDir()

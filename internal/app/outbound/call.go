@@ -30,6 +30,9 @@ type Call struct {
 	// subject is a mail's subject. request is nil for a mail.
 	subject string
 	request *wiremock.Request
+	// worker has sent the request, and fault is 0 unless it is to fail.
+	worker int
+	fault  Fault
 }
 
 func (c *Call) isMail() bool { return c.request == nil }
@@ -131,6 +134,8 @@ func (c *Call) IsIdempotent() bool {
 type Result struct {
 	// HasEffect is true if the service has changed something, such as by charging a card.
 	HasEffect bool
+	// IsHTTP is false for a mail.
+	IsHTTP bool
 	// IsDefault is true if no stub has matched the request.
 	IsDefault bool
 	// Untested has what the answer has assumed about the service, as phrases for NOT TESTED.

@@ -50,6 +50,8 @@ type Observer interface {
 // [Conn.Write] executes them unless a fault has lost them in between.
 type Conn struct {
 	net.Conn // nil: its users need no addresses or deadlines
+	// Worker identifies the client. It must be set before the first request.
+	Worker   int
 	provider *Provider
 	address  string
 	observer Observer
@@ -215,6 +217,7 @@ func (c *Conn) execute(call *Call) {
 	done, out := c.observer.Called(call), &reply{isPending: true}
 	c.send(out)
 	deliver := func(a answer) {
+		a.IsHTTP = !call.isMail()
 		done(a.Result)
 		*out = a.replyTo(call)
 		c.flush()

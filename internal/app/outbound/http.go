@@ -85,7 +85,7 @@ func (c *Conn) readRequest(r *bufio.Reader) error {
 	host := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(request.Host), ":80"), ":443")
 	target := host + "/" + strings.TrimPrefix(request.URL.EscapedPath(), "/")
 	whole := &wiremock.Request{Request: request, Text: body.String(), UsesTLS: c.usesTLS}
-	call := &Call{Method: request.Method, Target: target, request: whole}
+	call := &Call{Method: request.Method, Target: target, request: whole, worker: c.Worker}
 	c.parsed = append(c.parsed, message{call: call})
 	return nil
 }

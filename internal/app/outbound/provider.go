@@ -25,6 +25,8 @@ type Provider struct {
 	scenarios wiremock.Scenarios
 	// executed has the calls with an idempotency key, by that key.
 	executed map[idempotencyKey]*execution
+	// failed is the latest call with a fault, or nil.
+	failed *failedCall
 	// protocols has what each address has turned out to speak.
 	protocols map[string]protocol
 	// greeted has the addresses at which a client has got SMTP's greeting.
@@ -86,9 +88,13 @@ func (p *Provider) execute(call *Call, deliver func(answer)) error {
 	if s.Unsupported != nil {
 		return fmt.Errorf("%s: %w; see docs/reference/stubs.md", s.Name, s.Unsupported)
 	}
+	if call.fault == BeforeEffect {
+		deliver(p.applyFaults(call, s, answer{}))
+		return nil
+	}
 	key := keyOf(call, s)
 	if a, ok := p.answerByKey(call, key); ok {
-		deliver(a)
+		deliver(p.applyFaults(call, s, a))
 		return nil
 	}
 	a := answer{delay: s.Delay}
@@ -105,7 +111,7 @@ func (p *Provider) execute(call *Call, deliver func(answer)) error {
 	finish := func(r wiremock.Response) {
 		a.Response, a.HasEffect = r, r.Succeeds() && !isRead(call, s)
 		store(a)
-		deliver(a)
+		deliver(p.applyFaults(call, s, a))
 	}
 	p.calls++
 	p.scenarios.Advance(s)

@@ -29,12 +29,18 @@ mappings:
 type client struct {
 	transcript
 	provider *Provider
+	worker   int
+	// fault strikes the next call.
+	fault Fault
 }
 
 // start sends a request. The returned function waits for the status, as a trace shows it.
 func (c *client) start(request string) (await func() string) {
 	conn := c.provider.Dial(web, c)
+	conn.Worker = c.worker
 	conn.Request([]byte(request))
+	conn.Inject(c.fault)
+	c.fault = 0
 	_, _ = conn.Write([]byte(request))
 	return func() string {
 		defer conn.Close()
@@ -115,4 +121,38 @@ func TestUnsupportedStubDoesNotAnswer(t *testing.T) {
 			t.Errorf("got %s with %+v", status, c.transcript)
 		}
 	})
+}
+
+func TestRepetitionAfterFault(t *testing.T) {
+	as := func(method, path string) string { return method + strings.TrimPrefix(post(path, ""), "POST") }
+	for name, c := range map[string]struct {
+		fault Fault
+		call  string
+		// lookup is what the worker asker sends between the two calls of worker 0.
+		lookup string
+		asker  int
+		want   string
+	}{
+		"before":                {BeforeEffect, post("/a", ""), "", 0, "503, 200: 1"},
+		"before, with a key":    {BeforeEffect, keyed("/a", ""), "", 0, "503, 200: 1"},
+		"after":                 {AfterEffect, post("/a", ""), "", 0, "504, 200: 2"},
+		"after, with a key":     {AfterEffect, keyed("/a", ""), "", 0, "504, 200 (stored): 1"},
+		"after a PUT":           {AfterEffect, as("PUT", "/a"), "", 0, "504, 200: 1"},
+		"before, with a lookup": {BeforeEffect, post("/a", ""), as("GET", "/a"), 0, "503, 200: 1"},
+		"after, with a lookup":  {AfterEffect, post("/a", ""), as("GET", "/a"), 0, "504, 200: 1"},
+		"another's lookup":      {AfterEffect, post("/a", ""), as("GET", "/a"), 1, "504, 200: 2"},
+		"a scenario's answer":   {AfterEffect, post("/a", ""), as("GET", "/flaky"), 0, "504, 200: 2"},
+	} {
+		withClient(t, func(t *testing.T, caller *client) {
+			caller.fault = c.fault
+			first := caller.start(c.call)()
+			if c.lookup != "" {
+				(&client{provider: caller.provider, worker: c.asker}).start(c.lookup)()
+			}
+			second := caller.start(c.call)()
+			if got := fmt.Sprintf("%s, %s: %d", first, second, len(caller.effects)); got != c.want {
+				t.Errorf("%s: got the statuses and effects %q, want %q", name, got, c.want)
+			}
+		})
+	}
 }

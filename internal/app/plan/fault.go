@@ -19,6 +19,10 @@ const (
 	LoseRequest Kind = "lose-request"
 	// LoseReply breaks the connection after the request has arrived.
 	LoseReply Kind = "lose-reply"
+	// ErrorBefore answers a call to another service with 503, and the call has no effect.
+	ErrorBefore Kind = "error-before"
+	// ErrorAfter answers such a call with 504 after it has taken effect.
+	ErrorAfter Kind = "error-after"
 	// SlowCall delays the reply while the worker keeps running.
 	SlowCall Kind = "slow-call"
 	// Crash kills the worker after it has sent the request.
@@ -68,6 +72,8 @@ var kinds = map[Kind]struct {
 	PauseAfter:  {Noun{"pause", "pauses"}, onWorker | pauses | delays},
 	LoseRequest: {Noun{"lost request", "lost requests"}, onWorker | disconnects},
 	LoseReply:   {Noun{"lost reply", "lost replies"}, onWorker | disconnects},
+	ErrorBefore: {Noun{"503 response", "503 responses"}, onWorker},
+	ErrorAfter:  {Noun{"504 response", "504 responses"}, onWorker},
 	SlowCall:    {Noun{"slow reply", "slow replies"}, onWorker | delays},
 	Crash:       {Noun{"crash", "crashes"}, onWorker | timed},
 	Terminate:   {Noun{"SIGTERM", "SIGTERMs"}, onWorker | timed},

@@ -17,6 +17,7 @@ const (
 	atStart         moment = iota + 1 // before any request
 	beforeRecording                   // the request gets its time and its place in the trace after the fault
 	beforeSending
+	atService // the connection stays open
 	afterSending
 	beforeReply
 )
@@ -35,6 +36,8 @@ var injections = map[plan.Kind]injection{
 	plan.ClockAhead:  {trace.ClockAhead, atStart, (*Client).noteClock},
 	plan.PauseBefore: {trace.Paused, beforeRecording, (*Client).pause},
 	plan.LoseRequest: {trace.LostRequest, beforeSending, (*Client).loseRequest},
+	plan.ErrorBefore: {trace.LostRequest, atService, (*Client).failBeforeEffect},
+	plan.ErrorAfter:  {trace.LostReply, atService, (*Client).failAfterEffect},
 	plan.PauseAfter:  {trace.Paused, afterSending, (*Client).pause},
 	plan.Crash:       {trace.Crashed, afterSending, (*Client).crash},
 	plan.Terminate:   {trace.Terminated, afterSending, (*Client).terminate},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/outbound"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -40,6 +41,7 @@ func (c *Client) dialProvider(address string) *tap {
 	if t.service = r.provider.Dial(address, callObserver{t}); t.service == nil {
 		return nil
 	}
+	t.service.Worker = c.Worker
 	t.Conn, t.decoder = t.service, t.service
 	if isLocal(host) {
 		r.locked(func() { r.stubbedPorts = appendNew(r.stubbedPorts, port) })
@@ -56,6 +58,28 @@ func (r *run) reclaimPort(port int) {
 	}
 }
 
+func (c *Client) failBeforeEffect(f plan.Fault, at target) {
+	if c.failCall(f, at, outbound.BeforeEffect) {
+		c.run.noteFault(at.worker, "gets an error status, and the service does not execute this call")
+		c.run.update(at.event, func(e *trace.Event, _ *rawEvent) { e.Write, e.MayWrite = false, false })
+	}
+}
+
+func (c *Client) failAfterEffect(f plan.Fault, at target) {
+	if c.failCall(f, at, outbound.AfterEffect) {
+		c.run.noteFault(at.worker, "gets an error status, although the service has handled this call")
+	}
+}
+
+// failCall reports whether the request is a call that can get an error status.
+func (c *Client) failCall(f plan.Fault, at target, status outbound.Fault) bool {
+	isInjected := at.tap != nil && at.tap.service != nil && at.tap.service.Inject(status)
+	if !isInjected {
+		c.run.rejectFault(f.Kind, "an HTTP service of --outbound")
+	}
+	return isInjected
+}
+
 // callObserver records the calls on one connection.
 type callObserver struct{ tap *tap }
 
@@ -70,6 +94,7 @@ func (o callObserver) Called(call *outbound.Call) func(outbound.Result) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		e := &r.Events[event]
+		e.Stubbed = result.IsHTTP
 		e.DefaultAnswer, e.NoEffect = result.IsDefault, e.Write && !result.HasEffect
 		if result.HasEffect {
 			r.printed = append(r.printed, line)

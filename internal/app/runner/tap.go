@@ -107,6 +107,7 @@ func (t *tap) Write(b []byte) (int, error) {
 	if isLost := c.injectAt(beforeSending, fault, at); isLost {
 		return len(b), t.Conn.Close()
 	}
+	c.injectAt(atService, fault, at)
 	t.expect(pendingRequest{event: event, worker: o.Worker, replies: request.Replies, fault: fault})
 	_, err := t.forward(o.Worker, c.run.spareKeys(event, b))
 	c.injectAt(afterSending, fault, at)

@@ -61,6 +61,8 @@ var faultTable = []faultRow{
 		sequels: pauseUnlockedWrite, endsRenewals: true, leavesState: true, pairRank: 2,
 	},
 	{kind: plan.LoseReply, rounds: []length{short, long}, applies: lostReplyApplies, leavesState: true, pairRank: 3},
+	{kind: plan.ErrorAfter, rounds: []length{short, long}, applies: errorStatusApplies, leavesState: true},
+	{kind: plan.ErrorBefore, rounds: []length{short}, applies: errorStatusApplies, leavesState: true},
 	{kind: plan.Crash, rounds: []length{short, long}, applies: crashApplies, leavesState: true, pairRank: 4},
 	{
 		kind: plan.Terminate, rounds: []length{short, long}, applies: terminationApplies,
@@ -167,6 +169,11 @@ func lostRequestApplies(_ *planner, p point, l length) bool {
 // lostReplyApplies leaves out reads, whose lost reply has the same effect as a lost request.
 func lostReplyApplies(_ *planner, p point, l length) bool {
 	return mayDisconnect(p, l) && (p.request().Write || p.request().MayWrite)
+}
+
+// errorStatusApplies selects the calls with an effect that holdfast answers itself.
+func errorStatusApplies(_ *planner, p point, l length) bool {
+	return p.request().Stubbed && p.request().Write && mayDisconnect(p, l)
 }
 
 func crashApplies(n *planner, p point, l length) bool {

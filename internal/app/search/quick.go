@@ -73,6 +73,7 @@ var quickRounds = []quickRound{
 	{round{plan.LongOutage, short}, point.acquires},
 	{round{plan.Outage, short}, point.acquires},
 	{round{plan.Election, short}, point.acquires},
+	{round{plan.ErrorAfter, short}, point.isChecked},
 }
 
 // fencedRounds can show only design limits, so a quick search has them only if those fail the test.
@@ -132,6 +133,8 @@ func (p point) leavesWork() bool { return !p.releases() && !p.writesData() }
 func (p point) leavesWorkUnrecorded() bool { return p.endsWork }
 
 func (p point) commitsWork() bool { return p.endsWork && p.commits() }
+
+func (p point) isChecked() bool { return p.IsChecked(p.event) }
 
 func (p point) isUnlocked() bool { return p.hold() == nil }
 

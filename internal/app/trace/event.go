@@ -105,7 +105,8 @@ type Event struct {
 	AllRows bool  `json:",omitempty"`
 	// Rejection is the error code with which a healthy Redis has refused an invalid request, or "".
 	Rejection string `json:",omitempty"`
-	// DefaultAnswer is true if holdfast has answered a call for which the user has no stub.
+	// Stubbed is true if holdfast has answered a call in HTTP, and DefaultAnswer if the user has no stub for it.
+	Stubbed       bool `json:",omitempty"`
 	DefaultAnswer bool `json:",omitempty"`
 	// Status is the HTTP status of a response.
 	Status int `json:",omitempty"`

@@ -13,8 +13,8 @@ type Effect uint16
 const (
 	Paused      Effect = 1 << iota // a worker was suspended
 	SlowReply                      // a reply was late while its worker kept running
-	LostRequest                    // a connection broke before the request arrived
-	LostReply                      // a connection broke after the request had arrived
+	LostRequest                    // a connection broke, or a gateway failed, before the request arrived
+	LostReply                      // a connection broke, or a gateway failed, after the request had arrived
 	Crashed                        // a worker was killed
 	Terminated                     // a worker received SIGTERM
 	LostWrites                     // a replica that lacked the last writes became the primary

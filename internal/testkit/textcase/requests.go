@@ -151,7 +151,7 @@ var shortToken = regexp.MustCompile(`\bt\d+\b`)
 // complete adds what the bytes of a request do not have.
 func (r *reader) complete(e *trace.Event, s step, x exchange) {
 	e.Parameters = trace.HashOf(s.attributes["with"])
-	e.DefaultAnswer = s.attributes["stub"] == "none"
+	e.Stubbed, e.DefaultAnswer = s.attributes["stub"] != "", s.attributes["stub"] == "none"
 	if x.kind != trace.Redis {
 		return
 	}
