@@ -132,6 +132,9 @@ func TestBundleServesAsClientCertificateAndAsAuthority(t *testing.T) {
 
 func TestPostgresWithTLS(t *testing.T) {
 	const requiresTLS = `export PGSSLMODE=require; psql -Xc '\conninfo' | grep -q SSL || exit 1; `
+	const thenPlain = `psql sslmode=require -XAtc 'SELECT 4711'; psql -XAtc 'SELECT 0'`
+	testOutbound(t, needPostgres(t), "--postgres", "--once", "4711", "--plan=0s,1s/10s", "--", "sh", "-c", thenPlain).
+		want(t, reports.ExitViolation, "printed twice")
 	flags := []string{"--workers", "2", "--serial", "--migrate", createCounter, "--plan=0s,0s/10s", "--", "sh", "-c"}
 	testIn(t, applications, needPostgres(t), append(flags, requiresTLS+drawTicket)...).
 		want(t, reports.ExitViolation, "no-common-lock", "counter")

@@ -19,7 +19,13 @@ const redialWindow = 100 * time.Microsecond
 
 // noteRedial forgets a refusal that a new connection follows. If the client asks for TLS on that
 // connection too, it makes another refusal.
+//
+// The new connection may be another client's. So a managed server forgets nothing: its environment turns TLS off, and
+// only a client with settings of its own asks for it.
 func (n *Network) noteRedial(s Server) {
+	if s.Managed {
+		return
+	}
 	isRecent := func(r refusal) bool { return r.server == s && time.Since(r.at) <= redialWindow }
 	if i := slices.IndexFunc(n.refusals, isRecent); i >= 0 {
 		n.refusals = slices.Delete(n.refusals, i, i+1)
