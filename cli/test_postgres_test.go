@@ -53,6 +53,15 @@ func TestOwnPostgres(t *testing.T) {
 			`-qXc "CREATE TABLE counter AS SELECT 7 AS n"`
 		search(t, migrate, onePlan, "--", "sh", "-c", drawTicket).want(t, reports.ExitViolation, "drew 7")
 	})
+	t.Run("a dump with settings and an error", func(t *testing.T) {
+		const migrate = `psql -qX -c "CREATE DATABASE shop" -c "CREATE TABEL x" ` +
+			`-c "ALTER DATABASE shop SET app.n = 4" ` +
+			`-c "ALTER ROLE postgres IN DATABASE shop SET app.m = 2" -c "ALTER DATABASE shop SET search_path = a"`
+		const query = `psql -AtXc "SELECT 'drew ' || current_setting('app.n') || current_setting('app.m') ` +
+			`WHERE lower('É') = 'é'"`
+		search(t, migrate, onePlan, "--", "sh", "-c", query).
+			want(t, reports.ExitViolation, "drew 42", "ERROR: syntax error", "search_path in shop")
+	})
 	t.Run("errors", func(t *testing.T) {
 		search(t, `psql -Xc "CREATE TABEL x"`, "--", "true").want(t, reports.ExitError, "the migration failed", "TABEL")
 		search(t, "echo done", "--", "true").want(t, reports.ExitError, "the migration has not connected")

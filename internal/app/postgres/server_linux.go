@@ -190,6 +190,13 @@ func (s *Server) kill() {
 
 // Exec runs statements as the superuser.
 func (s *Server) Exec(ctx context.Context, statements string) error {
+	return s.asSuperuser(ctx, func(ctx context.Context, db *sql.DB) error {
+		_, err := db.ExecContext(ctx, statements)
+		return err
+	})
+}
+
+func (s *Server) asSuperuser(ctx context.Context, use func(context.Context, *sql.DB) error) error {
 	// The options override what the user's environment and a migration may have set.
 	options := url.Values{
 		"host": {s.dir}, "port": {"5432"}, "sslmode": {"disable"}, "target_session_attrs": {"any"},
@@ -202,8 +209,7 @@ func (s *Server) Exec(ctx context.Context, statements string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	_, err = db.ExecContext(ctx, statements)
-	return errors.Join(err, db.Close())
+	return errors.Join(use(ctx, db), db.Close())
 }
 
 // AddRole lets a user log in. A role that does not exist becomes a superuser, and any other keeps its privileges.

@@ -30,6 +30,9 @@ func (*Server) Reset(context.Context, time.Time) error { return errPlatform }
 // Exec always fails on this platform.
 func (*Server) Exec(context.Context, string) error { return errPlatform }
 
+// AdoptSettings always fails on this platform.
+func (*Server) AdoptSettings(context.Context) (string, error) { return "", errPlatform }
+
 // Save always fails on this platform.
 func (*Server) Save(context.Context) (*Template, error) { return nil, errPlatform }
 

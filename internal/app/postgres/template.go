@@ -14,4 +14,6 @@ type Template struct {
 	Root, Data string
 	// UID is the user that runs the servers, or 0 for the current user.
 	UID int
+	// KnowsOnlyASCII is true if the machine has no locale in which other characters are letters.
+	KnowsOnlyASCII bool `json:",omitempty"`
 }

@@ -29,7 +29,11 @@ func NewTemplate(ctx context.Context, i Installation, library string) (_ *Templa
 		return nil, nil, fmt.Errorf("create a directory for PostgreSQL: %w", err)
 	}
 	t.Data = filepath.Join(t.Root, "empty")
-	if err := t.initialize(ctx); err != nil {
+	const unicodeLocale = "C.UTF-8"
+	if err = t.initialize(ctx, unicodeLocale); err != nil && strings.Contains(err.Error(), unicodeLocale) {
+		t.KnowsOnlyASCII, err = true, t.initialize(ctx, "C")
+	}
+	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
 	return t, remove, nil
@@ -116,7 +120,8 @@ func (t *Template) chown(path string) error {
 	return os.Lchown(path, t.UID, t.UID)
 }
 
-func (t *Template) initialize(ctx context.Context) error {
+// initialize creates the data with a locale for the classes of characters. Texts sort by their bytes on every machine.
+func (t *Template) initialize(ctx context.Context, ctype string) error {
 	library, err := t.openLibrary()
 	if err != nil {
 		return err
@@ -124,7 +129,8 @@ func (t *Template) initialize(ctx context.Context) error {
 	defer library.Close()
 	var output bytes.Buffer
 	cmd := t.command(library, "initdb", "--pgdata", t.Data, "--username", superuser, "--auth", "trust",
-		"--encoding", "UTF8", "--locale", "C", "--wal-segsize", "1", "--no-sync", "--no-instructions")
+		"--encoding", "UTF8", "--locale", "C", "--lc-ctype", ctype,
+		"--wal-segsize", "1", "--no-sync", "--no-instructions")
 	cmd.Stderr = &output
 	done, err := child.Start(cmd, syscall.SIGKILL)
 	if err != nil {

@@ -11,19 +11,19 @@ import (
 )
 
 // Migrate runs [App.Setup] alone, as the migration of a database. It returns the virtual time that later runs must
-// skip, so that no row is from their future; see [App.Migrated].
-func (a *App) Migrate(s Setting) (time.Duration, error) {
+// skip, so that no row is from their future; see [App.Migrated]. It also returns the [App.Remarks] for those runs.
+func (a *App) Migrate(s Setting) (_ time.Duration, remarks []string, _ error) {
 	s.Fresh, s.migrates = true, true
 	t := a.Run(plan.Plan{}, s)
 	switch {
 	case t.Error != "":
-		return 0, errors.New(t.Error)
+		return 0, nil, errors.New(t.Error)
 	case strings.Contains(t.Unknown, s.CommandName()):
-		return 0, errors.New(t.Unknown)
+		return 0, nil, errors.New(t.Unknown)
 	case t.Unknown != "":
-		return 0, fmt.Errorf("%s could not be run: %s", s.CommandName(), t.Unknown)
+		return 0, nil, fmt.Errorf("%s could not be run: %s", s.CommandName(), t.Unknown)
 	}
-	return t.Began, nil
+	return t.Began, t.Remarks, nil
 }
 
 // CPULimit returns the CPU time that a process of the migration may use, or else 0 for the usual limits. Django
@@ -40,6 +40,28 @@ func (r *run) runMigration() error {
 	err := r.runSetup()
 	r.locked(func() { r.Began = time.Since(trace.Epoch).Truncate(time.Second) + time.Second })
 	return errors.Join(err, r.setting.Context.Err())
+}
+
+// remarkSQLErrors reports the first errors that the migration has printed. psql goes on after an error in a file, and
+// exits with 0. Such an error may be harmless, as a missing owner is, or may have cost the schema a constraint.
+func (r *run) remarkSQLErrors(output []string) {
+	if !r.setting.migrates {
+		return
+	}
+	var messages []string
+	for _, line := range output {
+		if _, message, ok := strings.Cut(line, "ERROR:  "); ok {
+			messages = appendNew(messages, fmt.Sprintf("ERROR: %.200s", message))
+		}
+	}
+	const maxShown = 5
+	if n := len(messages); n > maxShown {
+		messages = append(messages[:maxShown], fmt.Sprintf("and %d more", n-maxShown))
+	}
+	if len(messages) > 0 {
+		const remark = "the whole schema: the migration went on after %s. psql stops there with -v ON_ERROR_STOP=1"
+		r.locked(func() { r.remark(fmt.Sprintf(remark, strings.Join(messages, "; "))) })
+	}
 }
 
 // CommandName returns what messages call an actor that is no worker.

@@ -155,6 +155,7 @@ func (a *App) newRun(p plan.Plan, s *Setting) *run {
 		expiring: map[trace.Location]*expiringKey{},
 	}
 	r.Network, r.provider = s.Network, r.newProvider()
+	r.Remarks = slices.Clone(a.Remarks)
 	r.zero.Store(&time.Time{})
 	r.Conditions = trace.Conditions{
 		Workers: p.Workers(), Stop: p.Stop, Calm: p.IsCalm() && !s.Experiment.Reverses(),
@@ -346,6 +347,7 @@ func (r *run) runSetup() error {
 	}
 	r.locked(func() { r.SetupBegan = time.Since(trace.Epoch).Truncate(time.Microsecond) })
 	result := r.command(setupCommand)
+	r.remarkSQLErrors(result.output)
 	if result.status == 0 || r.isUnknown() {
 		return nil
 	}

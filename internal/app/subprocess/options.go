@@ -44,6 +44,8 @@ type Options struct {
 	Redis []string
 	// Stubs is the path of the file or directory with the answers to outbound calls, or "".
 	Stubs string `json:",omitempty"`
+	// Remarks is [runner.App.Remarks].
+	Remarks []string `json:",omitempty"`
 	// Scratch is a directory that is removed after the test.
 	Scratch string
 }
@@ -141,6 +143,7 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 			*actor, b.programs = command, append(b.programs, command.Program)
 		}
 	}
+	a.Remarks = o.Remarks
 	if a.Stubs, err = wiremock.Read(o.Stubs); err != nil {
 		return nil, err
 	}

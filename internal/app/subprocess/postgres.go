@@ -33,6 +33,9 @@ func (o *Options) CreateDatabase(s runner.Setting) (remove func() error, err err
 	if o.Postgres, remove, err = postgres.NewTemplate(s.Context, installation, library); err != nil {
 		return nil, err
 	}
+	if o.Postgres.KnowsOnlyASCII {
+		o.Remarks = append(o.Remarks, "the case of letters outside ASCII in PostgreSQL: the locale C.UTF-8 is missing")
+	}
 	if err := o.migrate(s); err != nil {
 		return nil, errors.Join(err, remove())
 	}
@@ -53,19 +56,19 @@ func (o *Options) migrate(s runner.Setting) error {
 	}
 	if o.Migrate != "" {
 		s.Seed = migration.Seed
-		if o.Migrated, err = a.Migrate(s); err != nil {
+		if o.Migrated, o.Remarks, err = a.Migrate(s); err != nil {
 			return err
 		}
 	}
-	saved, err := saveDatabase(s.Context, b.database, o.Migrate != "")
+	saved, err := o.saveDatabase(s.Context, b.database)
 	o.Postgres = saved
 	return err
 }
 
-func saveDatabase(ctx context.Context, server *postgres.Server, isMigrated bool) (*postgres.Template, error) {
+func (o *Options) saveDatabase(ctx context.Context, server *postgres.Server) (*postgres.Template, error) {
 	switch {
 	case server.IsStarted():
-	case isMigrated:
+	case o.Migrate != "":
 		return nil, errors.New("the migration has not connected to PostgreSQL. " +
 			"Let it use $DATABASE_URL, the PG* environment variables, or any host at port 5432")
 	default:
@@ -75,6 +78,14 @@ func saveDatabase(ctx context.Context, server *postgres.Server, isMigrated bool)
 	}
 	if err := server.Exec(ctx, wire.ReportRowsSQL); err != nil {
 		return nil, fmt.Errorf("make PostgreSQL report changed rows: %w", err)
+	}
+	skipped, err := server.AdoptSettings(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("apply the settings of the migration's database: %w", err)
+	}
+	if skipped != "" {
+		o.Remarks = append(o.Remarks, "what the migration sets for "+skipped+": every name leads to one database. "+
+			"Write ALTER DATABASE postgres")
 	}
 	return server.Save(ctx)
 }
