@@ -49,6 +49,9 @@ type testFlags struct {
 	update, quiet bool
 	outputs       gateOutputs
 	runner        runnerFlags
+	// isRelease and remarks come from the Procfile; see [subprocess.Options].
+	isRelease bool
+	remarks   []string
 }
 
 func (f *testFlags) add(cmd *cobra.Command) {

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -67,6 +68,14 @@ func TestOwnPostgres(t *testing.T) {
 		search(t, "echo done", "--", "true").want(t, reports.ExitError, "the migration has not connected")
 		search(t, "x", "--real", "postgres://db/shop", "--", "true").want(t, exitUsage, "remove that from --real")
 	})
+}
+
+func TestProcfileForHeroku(t *testing.T) {
+	needs.Programs(t, "bash")
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "Procfile"), "release: [[ -d . ]]\n// note\njob: [[ $DYNO == job.[12] ]] && echo ran\n")
+	testIn(t, dir, needPostgres(t), "--procfile", "Procfile", "--once", "ran", "--plan=0s,0s/10s").
+		want(t, reports.ExitViolation, "printed twice", "first line 2", "Procfile's release")
 }
 
 // asOrdinaryUser makes root run a command as a user without an account, as in a container.

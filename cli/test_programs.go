@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -81,11 +82,20 @@ func (f *testFlags) readProcfile() error {
 		server, err := backend.Parse(url)
 		return err == nil && trace.Kind(server.Protocol).IsSQL()
 	})
-	if f.Migrate == "" && file.Release != "" && !hasOwnDatabase {
-		f.Migrate = file.Release
-		if dir != "" {
-			f.Migrate = "cd " + runs.Quote(dir) + " && " + file.Release
+	if file.Release != "" && !hasOwnDatabase {
+		release := file.Release
+		if options.NeedsBash(release) {
+			release = "bash -c " + runs.Quote(release)
 		}
+		if dir != "" {
+			release = "cd " + runs.Quote(dir) + " && " + release
+		}
+		f.Migrate = cmp.Or(f.Migrate, release)
+		f.isRelease = f.Migrate == release // a Replay line repeats it
+	}
+	if n := len(file.Skipped); n > 0 {
+		const remark = "the lines of the Procfile that are not of the form NAME: COMMAND (%d, first line %d)"
+		f.remarks = append(f.remarks, fmt.Sprintf(remark, n, file.Skipped[0]))
 	}
 	return err
 }

@@ -3,6 +3,7 @@ package options
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -17,6 +18,21 @@ type Procfile struct {
 	Programs map[string]Program
 	// Release is a shell command, or "".
 	Release string
+	// Skipped has the numbers of the lines that name no program. honcho and foreman skip them too.
+	Skipped []int
+}
+
+var (
+	entryName    = regexp.MustCompile(`^[\w-]+$`)
+	singleQuoted = regexp.MustCompile(`'[^']*'`)
+	// bashSyntax matches builtins, redirections and expansions that a POSIX shell lacks.
+	bashSyntax = regexp.MustCompile(`(^|[;&|({]|\b(if|then|else|do|while))\s*(source|shopt|declare|pushd|\[\[)\s|` +
+		`\b(pipefail|wait -n)\b|\[ [^]]* == |&>|\|&|<<<|\s[<>]\(|\$\{\w+(/|:\d|\^|,)|\$RANDOM\b|\{\d+\.\.\d+\}`)
+)
+
+// NeedsBash reports whether a command of a Procfile relies on Heroku's shell. Any other gets sh, as under honcho.
+func NeedsBash(command string) bool {
+	return bashSyntax.MatchString(singleQuoted.ReplaceAllString(command, "''"))
 }
 
 // ParseProcfile reads lines of the form "NAME: COMMAND". Its errors quote no command, which may have a secret.
@@ -34,7 +50,10 @@ func ParseProcfile(text, dir string) (Procfile, error) {
 		name, command, hasColon := strings.Cut(line, ":")
 		name, command = strings.TrimSpace(name), strings.TrimSpace(command)
 		switch {
-		case !hasColon || !plan.IsProgramName(name):
+		case !hasColon || !entryName.MatchString(name):
+			file.Skipped = append(file.Skipped, i+1)
+			continue
+		case !plan.IsProgramName(name):
 			return Procfile{}, fmt.Errorf("line %d is not of the form NAME: COMMAND, "+
 				"with a name of letters, digits, - and _, but not w with a number", i+1)
 		case command == "":
@@ -43,6 +62,8 @@ func ParseProcfile(text, dir string) (Procfile, error) {
 			return Procfile{}, fmt.Errorf("line %d: the program %s is already on line %d", i+1, name, lineOf[name])
 		case name == release:
 			file.Release = command
+		case NeedsBash(command):
+			file.Programs[name] = Program{Command: []string{"bash", "-c", command}, Directory: dir}
 		default:
 			file.Programs[name] = Program{Command: []string{"sh", "-c", command}, Directory: dir}
 		}

@@ -22,16 +22,27 @@ func TestParseProcfile(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"web: a\nserve --token s3cr3t": "line 2 is not of the form",
-		"my web: a":                    "line 1 is not of the form",
-		"web:  \n":                     "line 1: the program web has no command",
-		"web: a\r\n\r\nweb: b":         "line 3: the program web is already on line 1",
-		"# nothing\nrelease: a":        "it has no program",
-		"\xff\xfew\x00e\x00":           "UTF-8",
+		"web: a\nw1: serve --token s3cr3t": "line 2 is not of the form",
+		"my web: a":                        "it has no program",
+		"web:  \n":                         "line 1: the program web has no command",
+		"web: a\r\n\r\nweb: b":             "line 3: the program web is already on line 1",
+		"# nothing\nrelease: a":            "it has no program",
+		"\xff\xfew\x00e\x00":               "UTF-8",
 	} {
 		_, err := ParseProcfile(text, "")
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cr3t") {
 			t.Errorf("%q: got %v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestNeedsBash(t *testing.T) {
+	for command, want := range map[string]bool{
+		"cd a && source .env": true, "if [[ -n $A ]]; then b; fi": true, "a &>log": true, "a ${DYNO/./-}": true,
+		"a --source b 2>&1": false, "a ${PORT:-80}": false, "bash -c 'a; source b'": false,
+	} {
+		if got := NeedsBash(command); got != want {
+			t.Errorf("%s: got %v", command, got)
 		}
 	}
 }

@@ -44,6 +44,8 @@ type Options struct {
 	Redis []string
 	// Stubs is the path of the file or directory with the answers to outbound calls, or "".
 	Stubs string `json:",omitempty"`
+	// IsRelease is true if Migrate is the release of a Procfile, which need not use the database.
+	IsRelease bool `json:",omitempty"`
 	// Remarks is [runner.App.Remarks].
 	Remarks []string `json:",omitempty"`
 	// Scratch is a directory that is removed after the test.

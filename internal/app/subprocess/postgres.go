@@ -68,10 +68,13 @@ func (o *Options) migrate(s runner.Setting) error {
 func (o *Options) saveDatabase(ctx context.Context, server *postgres.Server) (*postgres.Template, error) {
 	switch {
 	case server.IsStarted():
-	case o.Migrate != "":
+	case o.Migrate != "" && !o.IsRelease:
 		return nil, errors.New("the migration has not connected to PostgreSQL. " +
 			"Let it use $DATABASE_URL, the PG* environment variables, or any host at port 5432")
 	default:
+		if o.IsRelease {
+			o.Remarks = append(o.Remarks, "any data from the Procfile's release: it has not connected to PostgreSQL")
+		}
 		if err := server.Reset(ctx, trace.Epoch.Add(-time.Second)); err != nil {
 			return nil, err
 		}

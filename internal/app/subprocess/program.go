@@ -64,6 +64,7 @@ func New(args []string, hooks *Hooks) *Program {
 var (
 	quoted        = regexp.MustCompile(`\\.|'[^']*'|"(\\.|[^"\\])*"`)
 	usesPort      = regexp.MustCompile(`\$(PORT\b|\{PORT\})`)
+	usesDyno      = regexp.MustCompile(`\$\{?DYNO\b`)
 	simpleCommand = regexp.MustCompile("^\\s*([\\w./-]+)( [^;&|()`\n]*)?\\s*$")
 )
 
@@ -120,6 +121,12 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	}
 	if worker > 0 && userPort() == 0 && slices.ContainsFunc(p.args, usesPort.MatchString) { // so that it starts, and is recognized as a server
 		env = append(env, fmt.Sprint(portVariable, "=", runner.DefaultPort))
+	}
+	// Only a command that asks gets Heroku's name of a replica, because frameworks take it for a sign of production.
+	if os.Getenv("DYNO") == "" && slices.ContainsFunc(p.args, usesDyno.MatchString) {
+		name := s.HostName(worker)
+		dash := strings.LastIndex(name, "-")
+		env = append(env, "DYNO="+name[:dash]+"."+name[dash+1:])
 	}
 	env = append(env, preloadVariable+"=0")
 	if s.Preloads(worker) {
