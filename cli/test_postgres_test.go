@@ -63,6 +63,12 @@ func TestOwnPostgres(t *testing.T) {
 		search(t, migrate, onePlan, "--", "sh", "-c", query).
 			want(t, reports.ExitViolation, "drew 42", "ERROR: syntax error", "search_path in shop")
 	})
+	t.Run("too many rows to compare", func(t *testing.T) {
+		const migrate = `psql -qXc "CREATE TABLE t AS SELECT generate_series(1, 300) AS n"`
+		args := []string{"--quick", "--workers", "2", "--serial", "--migrate", migrate, "--"}
+		testIn(t, applications, env, append(args, "psql", "-qXc", "UPDATE t SET n = n + 1")...).
+			want(t, reports.ExitUnknown, "less data").lacks(t, "--real")
+	})
 	t.Run("errors", func(t *testing.T) {
 		search(t, `psql -Xc "CREATE TABEL x"`, "--", "true").want(t, reports.ExitError, "the migration failed", "TABEL")
 		search(t, "echo done", "--", "true").want(t, reports.ExitError, "the migration has not connected")

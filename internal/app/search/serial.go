@@ -2,6 +2,7 @@ package search
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -54,7 +55,12 @@ func (c *calibration) weighModel() (r result) {
 	r.covered = judge.Coverage{Compared: c.model.Compared()}
 	switch unread := c.model.Unread(); {
 	case len(unread) > 0:
-		r.doubt = because(UncomparedData, strings.Join(unread[:min(len(unread), 3)], ", "))
+		advice := "use --postgres in place of --real"
+		if c.Postgres {
+			advice = fmt.Sprintf("test with less data (a request may change %d rows, and a transaction %d of a table)",
+				trace.MaxRows, trace.MaxRowsOfTable)
+		}
+		r.doubt = because(UncomparedData, strings.Join(unread[:min(len(unread), 3)], ", "), advice)
 	case len(r.covered.Compared) == 0 && c.Check == "" && c.Once == "":
 		r.doubt = because(NothingCompared)
 	}

@@ -5,6 +5,8 @@ import "time"
 const (
 	// MaxRows bounds the rows of an event.
 	MaxRows = 50
+	// MaxRowsOfTable is how many rows of one table a transaction reports; see report_rows.sql in package wire.
+	MaxRowsOfTable = 200
 	// MaxColumns bounds the columns of a row. Columns that have changed are kept first.
 	MaxColumns = 32
 )
