@@ -119,6 +119,7 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 		return nil, nil, err
 	}
 	mentionDefaultAnswer(f, o)
+	mentionSecondProducer(f, o, c.program.Programs)
 	if f != nil && (j.Locate || c.found.counts(f)) {
 		f.Illustrate(o.facts)
 	}

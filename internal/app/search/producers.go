@@ -1,0 +1,54 @@
+package search
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// mentionSecondProducer adds advice to a finding that holdfast's default number of replicas may have caused: a
+// scheduler with an unusual name gets two, and each queues the work. f may be nil.
+func mentionSecondProducer(f *finding.Finding, o *outcome, programs map[string]options.Program) {
+	if f != nil {
+		f.Run.Checks[0].Violations[0].Summary += adviseOnReplicas(o, programs)
+	}
+}
+
+// adviseOnReplicas returns that advice for a failed run, or "".
+func adviseOnReplicas(o *outcome, programs map[string]options.Program) string {
+	program := findDoubledProducer(o)
+	if program == "" || len(o.Faults) > 0 || programs[program].Replicas != nil {
+		return ""
+	}
+	const advice = " Two replicas of %[1]s have each added work. If you deploy only one, add --scale %[1]s=1 here."
+	return fmt.Sprintf(advice, program)
+}
+
+// findDoubledProducer returns the first program of which two replicas add the same data at about the same time, or "".
+// A program that gets requests, or in which the failure shows, is no mere producer.
+func findDoubledProducer(o *outcome) string {
+	programOf := func(e *trace.Event) string { return o.ProgramOf(e.Worker) }
+	isConsumer := map[string]bool{}
+	for i := range o.Events {
+		if e := &o.Events[i]; e.Kind == trace.Received || i == o.diagnosis.Culprit {
+			isConsumer[programOf(e)] = true
+		}
+	}
+	latest := map[trace.Hash]*trace.Event{}
+	for i := range o.Events {
+		e := &o.Events[i]
+		if !e.Does(trace.Add) || isConsumer[programOf(e)] {
+			continue
+		}
+		other := latest[e.Site]
+		latest[e.Site] = e
+		isFromTwin := other != nil && other.Worker != e.Worker && programOf(other) == programOf(e)
+		if isFromTwin && e.At-other.At < time.Second {
+			return programOf(e)
+		}
+	}
+	return ""
+}
