@@ -173,7 +173,7 @@ func All() []Check {
 	all := make([]Check, 0, len(rules))
 	for _, c := range checks.All() {
 		all = append(all, Check{Name: c.Name, About: c.About, Run: func(f *facts.Facts) Result {
-			if why := (evidence{f}).unreadable(c.Name); why != "" {
+			if why := (evidence{f}).unreadable(c.Name); why != "" && c.Name != checks.Answers {
 				return Result{Verdict: Unknown, Reason: why}
 			}
 			return rules[c.Name](evidence{f})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 )
@@ -39,7 +40,22 @@ const (
 // refusalCodes are the codes with which an acquire claims that it holds nothing and left nothing.
 var refusalCodes = []string{codeRefused, tooLate, facts.Unreachable}
 
-// answers compares each call's result with what its commands did. Linearizability cannot detect
+// answers checks the results of calls. Those that it can judge without the server trace, it judges for every lock.
+func answers(f evidence) Result {
+	r := Result{Verdict: Unknown, Reason: f.unreadable(checks.Answers)}
+	var found []Found
+	if r.Reason == "" {
+		r, found = tracedAnswers(f)
+	}
+	found = slices.Concat(found, f.uselessCalls())
+	r.Applies = r.Applies || len(found) > 0
+	if r.Figures != nil {
+		r.Figures["violations"] = float64(len(found))
+	}
+	return r.withViolations(found, checks.Of(checks.Answers).Kinds)
+}
+
+// tracedAnswers compares each call's result with what its commands did. Linearizability cannot detect
 // these errors, since it must allow refusals for many reasons. Only definite results are checked;
 // an unknown outcome is never wrong.
 //
@@ -62,7 +78,7 @@ var refusalCodes = []string{codeRefused, tooLate, facts.Unreachable}
 // successful release is wrong only if a quorum still stores the token, since Redlock's release
 // does not check that the lease existed. A failed release is wrong only if it deleted a quorum of
 // keys. See server_quorum_answers.go.
-func answers(f evidence) Result {
+func tracedAnswers(f evidence) (Result, []Found) {
 	looks := []func(*facts.Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly, f.dereferencesNull}
 	if f.Quorum() == 1 {
 		looks = append(looks, f.yesButGone, f.noButDeleted)
@@ -84,15 +100,15 @@ func answers(f evidence) Result {
 			}
 		}
 	}
-	r.Figures = map[string]float64{"judged": float64(judged), "violations": float64(len(found))}
+	r.Figures = map[string]float64{"judged": float64(judged)}
 	switch {
 	case judged > 0:
 	case len(f.Acquisitions) == 0 || f.Acquisitions[0].Pending():
 		r.Verdict, r.Reason = Unknown, "no call was answered"
 	default:
-		return Result{Verdict: Unknown, Reason: "every client has concurrent calls on the lock, so commands cannot be attributed to calls"}
+		return Result{Verdict: Unknown, Reason: "every client has concurrent calls on the lock, so commands cannot be attributed to calls"}, nil
 	}
-	return r.withViolations(found, []string{NoButKept, NoButQuorum, NoButValid, YesButGone, YesButKept, NoButDeleted, GaveUpEarly, NullDereference})
+	return r, found
 }
 
 // ambiguous returns the acquisitions that overlap another of the same client and lock, so that

@@ -47,6 +47,9 @@ type Header struct {
 	// AskedTTL is the requested TTL, if the service granted a different one. TTL is then the
 	// granted duration.
 	AskedTTL time.Duration `json:"asked_ttl_ns,omitempty"`
+	// OtherTTL means that holders extended their leases by a duration other than TTL, or that the lock was built
+	// with an invalid one. The lock may refuse either.
+	OtherTTL bool `json:"other_ttl,omitempty"`
 	// Drift is the fraction of the TTL that the lock subtracts from its guarantee for clock drift:
 	// 0.01 is one percent.
 	Drift float64 `json:"drift,omitempty"`

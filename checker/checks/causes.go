@@ -12,31 +12,36 @@ import (
 var (
 	causalOrder = []string{
 		Assumptions, Conduct, Independence, Ownership, TTL, Validity, Renewal, leakedRenewer, phantomGrant, Answers, Continuity, LossNotice, Lease,
-		Exclusion, Fencing, Updates, Linearizability, Orphans, Liveness, Deadline, Order, Load, "leaks", Coverage,
+		Exclusion, Fencing, Updates, Linearizability, Orphans, failingRelease,
+		Liveness, Deadline, Order, Load, "leaks", Coverage,
 	}
 	harm         = []string{Exclusion, Fencing, Updates, Linearizability}
 	consequences = map[string][]string{
-		Conduct:       causalOrder[2:],
-		Independence:  causalOrder[3:],
-		Ownership:     append([]string{Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
-		TTL:           append([]string{Ownership, Validity, Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
-		Validity:      harm,
-		Renewal:       append([]string{Continuity, LossNotice, Lease}, harm...),
-		Answers:       append([]string{Continuity, Orphans, Liveness}, harm...),
-		Continuity:    append([]string{Lease}, harm...),
-		LossNotice:    harm,
-		Lease:         append([]string{LossNotice}, harm...),
-		Exclusion:     {Fencing, Updates, Linearizability},
-		Fencing:       {Updates, Linearizability},
-		Updates:       {Linearizability},
-		Orphans:       {Liveness},
-		phantomGrant:  append([]string{Answers, Continuity, LossNotice, Orphans, Liveness}, harm...),
-		leakedRenewer: {Answers, LossNotice, Orphans, Liveness},
+		Conduct:        causalOrder[2:],
+		Independence:   causalOrder[3:],
+		Ownership:      append([]string{Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
+		TTL:            append([]string{Ownership, Validity, Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
+		Validity:       harm,
+		Renewal:        append([]string{Continuity, LossNotice, Lease}, harm...),
+		Answers:        append([]string{Continuity, Orphans, Liveness}, harm...),
+		Continuity:     append([]string{Lease}, harm...),
+		LossNotice:     harm,
+		Lease:          append([]string{LossNotice}, harm...),
+		Exclusion:      {Fencing, Updates, Linearizability},
+		Fencing:        {Updates, Linearizability},
+		Updates:        {Linearizability},
+		Orphans:        {failingRelease, Liveness},
+		failingRelease: {Answers, Liveness},
+		phantomGrant:   append([]string{Answers, Continuity, LossNotice, Orphans, Liveness}, harm...),
+		leakedRenewer:  {Answers, LossNotice, Orphans, Liveness},
 	}
 )
 
 // leakedRenewer is a renewer that was never stopped: it keeps the keys of ended leases alive.
 const leakedRenewer = Load + ": after-release"
+
+// failingRelease is a release that never succeeds. If it also leaves its key, the orphans check knows why.
+const failingRelease = Answers + ": never-releases"
 
 // phantomGrant is a grant that the servers did not make. It explains the wrong answers that follow.
 const phantomGrant = Lease + ": never-there"
@@ -51,6 +56,9 @@ func CausesFirst(a, b string) int {
 func LeadsTo(a, b string) bool {
 	if b == phantomGrant { // same causes as any other violation of its check
 		b = Lease
+	}
+	if b == failingRelease && LeadsTo(a, Answers) {
+		return true
 	}
 	return slices.Contains(consequences[causalKey(a)], causalKey(b))
 }

@@ -145,7 +145,10 @@ var table = []Check{
 	{Renewal, "a self-renewing lock renews in time unless a fault prevents it",
 		[]string{"stopped", "late"}, gravityOther},
 	{Answers, "a call's result agrees with what its commands did",
-		[]string{"no-but-kept", "no-but-quorum", "no-but-valid", "yes-but-gone", "yes-but-kept", "no-but-deleted", "gave-up-early", "null-dereference"}, gravityOther},
+		[]string{
+			"no-but-kept", "no-but-quorum", "no-but-valid", "yes-but-gone", "yes-but-kept", "no-but-deleted",
+			"gave-up-early", "null-dereference", "never-valid", "never-extends", "never-advances", "never-releases",
+		}, gravityOther},
 	{Deadline, "every call returns soon after its deadline",
 		[]string{"never-returned", "late-return"}, gravityOther},
 	{Order, "a fair lock is granted in arrival order",

@@ -19,6 +19,7 @@ const (
 	fixAtomicFence      = "Take the fencing token from one counter that never expires or resets, in the script or transaction that takes the lock."
 	fixReportLostLock   = "Report failure if the key no longer had this acquisition's token. If release reports nothing by design, declare that (silent_release, Config.SilentRelease)."
 	fixTimeout          = "Apply the caller's timeout to every request that the call sends, and to every wait."
+	fixCallAndReply     = "Check the key and the token that the call sends, and how it reads the reply."
 	fixIndependent      = "Use nodes that neither replicate each other nor belong to one Redis Cluster."
 )
 
@@ -95,6 +96,13 @@ var descriptions = map[string]Description{
 	"answers: yes-but-gone":      {Bug, "release reports success although the lock had been lost", fixReportLostLock},
 	"answers: yes-after-another": {Bug, "release reports success although another client had taken the lock", fixReportLostLock},
 	"answers: yes-but-kept":      {Bug, "release reports success although the key is still there", "Report success only after the server has confirmed the delete."},
+
+	"answers: never-valid": {Bug, "every lease reports that it has already ended",
+		"Set the end of the lease when the server has granted it."},
+	"answers: never-extends": {Bug, "extend never succeeds", fixCallAndReply},
+	"answers: never-advances": {Bug, "extend does not move the end that the lease reports",
+		"Set the end of the lease again after each successful extension."},
+	"answers: never-releases": {Bug, "release never succeeds", fixCallAndReply},
 
 	"deadline: late-return":    {Availability, "a call returns long after its deadline", fixTimeout},
 	"deadline: never-returned": {Bug, "a call never returns", fixTimeout},

@@ -140,7 +140,8 @@ func (c Config) header(nodes int, store Store) history.Header {
 		Schema: history.Schema, Scenario: s.Name, Lock: c.Lock.Name, Resource: s.Workload.Resource, ResourceStore: c.Resource.String(),
 		World: string(c.World.Name()), Traced: c.World.Name() == cluster.Sim && !c.Topology.Store(), Topology: string(c.Topology), Nodes: nodes, Quorum: c.quorum(), Clients: s.Clients,
 		Seed: c.Seed, TTL: ttl, Drift: c.Lock.Drift, Waits: c.Lock.Waits, SilentRelease: c.Lock.SilentRelease, Abilities: c.abilities(),
-		MinHold: c.Lock.MinHold, Keys: c.Lock.DeclaredKeysOf(s.Workload.Names()...),
+		OtherTTL: s.Workload.ExtendTTL.Given || ttl != s.Workload.LockTTL.Of(c.TTL),
+		MinHold:  c.Lock.MinHold, Keys: c.Lock.DeclaredKeysOf(s.Workload.Names()...),
 		LivenessBound: s.Final.Wait.Of(c.TTL), Coverage: s.Coverage, Versions: versions(store),
 		MinReplicas: c.Servers().MinReplicasToWrite, MaxLag: c.Servers().MinReplicasMaxLag,
 	}
