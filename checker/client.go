@@ -76,12 +76,16 @@ func (f evidence) refutedAnswers() Result {
 				Summary: fmt.Sprintf("%s was told at %s that it holds nothing, %s after it had been granted %s.",
 					a.Client, f.At(a.ReleaseDone), f.Long(a.ReleaseDone-a.Done), f.TheLock(a.Lock))})
 		case a.ReleaseOutcome == history.OK:
+			sent := a.ReleaseInvoked
+			if h.Strict { // its pause begins with the call, before any request
+				sent += f.Paused(a.Client, sent, sent)
+			}
 			during := sort.Search(len(f.Acquisitions), func(i int) bool { return f.Acquisitions[i].Invoked > a.Done })
 			for _, b := range f.Acquisitions[during:] {
-				if b.Invoked >= a.ReleaseInvoked {
+				if b.Invoked >= sent {
 					break
 				}
-				if b.Held() && b.Client != a.Client && b.Lock == a.Lock && b.Done < a.ReleaseInvoked {
+				if b.Held() && b.Client != a.Client && b.Lock == a.Lock && b.Done < sent {
 					found = append(found, Found{Kind: OverYes, Ops: []int{a.DoneIndex, b.DoneIndex, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleRival: b.DoneIndex, RoleAnswer: a.ReleaseDoneIndex},
 						Summary: fmt.Sprintf("%s was told at %s that it had held %s until then, but %s had been granted it at %s.",
 							a.Client, f.At(a.ReleaseDone), f.TheLock(a.Lock), b.Client, f.At(b.Done))})

@@ -47,7 +47,7 @@ func answers(f evidence) Result {
 	if r.Reason == "" {
 		r, found = tracedAnswers(f)
 	}
-	found = slices.Concat(found, f.uselessCalls())
+	found = slices.Concat(found, f.uselessCalls(), f.strictAnswers())
 	r.Applies = r.Applies || len(found) > 0
 	if r.Figures != nil {
 		r.Figures["violations"] = float64(len(found))
@@ -77,13 +77,16 @@ func answers(f evidence) Result {
 // For a quorum lock, a leftover vote is a violation only if the lock did not try to remove it. A
 // successful release is wrong only if a quorum still stores the token, since Redlock's release
 // does not check that the lease existed. A failed release is wrong only if it deleted a quorum of
-// keys. See server_quorum_answers.go.
+// keys. See server_quorum_answers.go. In a strict run, a success is also wrong if no node had the token.
 func tracedAnswers(f evidence) (Result, []Found) {
 	looks := []func(*facts.Acquisition) (Found, bool){f.noButKept, f.noButValid, f.gaveUpEarly, f.dereferencesNull}
 	if f.Quorum() == 1 {
 		looks = append(looks, f.yesButGone, f.noButDeleted)
 	} else {
 		looks = append(looks, f.noButQuorum, f.yesButKept, f.noButDeleted)
+		if f.History.Header.Strict {
+			looks = append(looks, f.yesButGone)
+		}
 	}
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found

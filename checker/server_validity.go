@@ -61,6 +61,10 @@ func validity(f evidence) Result {
 						a.Client, f.At(f.History.Events[i].T), f.At(until), f.At(end), f.Long(until-end))})
 				break // one violation per acquisition is enough
 			}
+			if f.lacksDrift(end - until) {
+				found = append(found, f.missingDrift(a, i, end))
+				break
+			}
 		}
 	}
 	r.Figures = map[string]float64{"judged": float64(judged), "violations": float64(len(found))}
@@ -70,7 +74,15 @@ func validity(f evidence) Result {
 	if judged == 0 {
 		r.Verdict, r.Reason = Unknown, "no granted acquisition's token was seen on a node"
 	}
-	return r.withViolations(found, []string{TooLate, OverAtGrant})
+	return r.withViolations(found, []string{TooLate, OverAtGrant, NoDrift})
+}
+
+// missingDrift describes the validity that an event reported for a key that expires at end.
+func (f evidence) missingDrift(a *facts.Acquisition, told int, end int64) Found {
+	return Found{Kind: NoDrift, Ops: []int{a.DoneIndex, told}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: told},
+		Summary: fmt.Sprintf("%s was told that its lease lasts until %s, and the server keeps its token until %s: "+
+			"the declared drift allowance of %g TTL is missing.",
+			a.Client, f.At(f.UntilAt(told)), f.At(end), f.History.Header.Drift)}
 }
 
 // expiredAtGrant finds a grant whose lease had ended when the acquire returned.

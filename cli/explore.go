@@ -62,7 +62,7 @@ but do not affect the exit code.`,
 			return io.deps.Names, cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			x.Lock = io.deps.One(args[0])
+			x.Lock, x.Directed = io.deps.One(args[0]), true
 			if err := x.validate(cmd, io.deps); err != nil {
 				return err
 			}

@@ -69,6 +69,9 @@ type Header struct {
 	Keys []string `json:"keys,omitempty"`
 	// SilentRelease means that the lock's release returns no result.
 	SilentRelease bool `json:"silent_release,omitempty"`
+	// Strict means that the run was built to put one call into one state, so that the checks can demand an exact
+	// answer.
+	Strict bool `json:"strict,omitempty"`
 	// Traced means that the world recorded every command on keys that contain a lock's name, so
 	// anything absent from the server trace did not happen. Only the simulator guarantees this.
 	Traced bool `json:"traced,omitempty"`

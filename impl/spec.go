@@ -122,6 +122,9 @@ type Spec struct {
 	// no information.
 	SilentRelease bool
 
+	// UncheckedRelease means that a quorum lock's release asks every node and ignores the replies, as the published
+	// Redlock does. Unlike with SilentRelease, its success still means that it has asked.
+	UncheckedRelease bool
 	// OneCall means that a lock object handles one call at a time, so a client's threads cannot
 	// share it.
 	OneCall bool

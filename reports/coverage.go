@@ -32,11 +32,31 @@ func countFaults(n int, name string) string {
 	return fmt.Sprintf("%d %s", n, noun.Plural)
 }
 
+// lockCoverage returns what the passing searches of locks have seen, or "".
+func (g *Gate) lockCoverage() string {
+	var locks []string
+	for _, c := range g.Cases {
+		if c.Calls == nil || g.ExitCode != ExitExpected {
+			continue
+		}
+		seen := text.Count(c.Calls.Acquires, "acquire")
+		if c.Calls.Extends > 0 {
+			seen += ", " + text.Count(c.Calls.Extends, "extend")
+		}
+		seen += " and " + text.Count(c.Calls.Releases, "release") + " worked without a fault"
+		if c.Calls.States > 0 {
+			seen += "; calls tried in " + text.Count(c.Calls.States, "state")
+		}
+		locks = append(locks, g.lockPrefix(c.Lock)+seen)
+	}
+	return strings.Join(locks, ". ")
+}
+
 // briefCoverage is [Gate.coverage] in one line.
 func (g *Gate) briefCoverage() string {
 	c := g.report().Coverage()
 	if c == nil || g.ExitCode != ExitExpected {
-		return ""
+		return g.lockCoverage()
 	}
 	parts := []string{cmp.Or(strings.ReplaceAll(c.Programs, ",", " "), text.Count(c.Workers, "worker"))}
 	add := func(n int, phrase string) {
@@ -62,11 +82,11 @@ func (g *Gate) briefCoverage() string {
 	return strings.Join(parts, ", ")
 }
 
-// coverage returns what the passing search of an application has tested, or "".
+// coverage returns what the passing search has tested, or "".
 func (g *Gate) coverage() string {
 	c := g.report().Coverage()
 	if c == nil || g.ExitCode != ExitExpected {
-		return ""
+		return g.lockCoverage()
 	}
 	parts := []string{text.Count(c.Workers, "worker")}
 	if c.Programs != "" {

@@ -60,6 +60,7 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 		search.Omitted = append(search.Omitted, fmt.Sprintf("the lock's commands, and faults at them: its keys, such as %q, do not contain its name. "+
 			"Declare them (keys, Config.Keys)", f.untraced))
 	}
+	search.Calls, search.Omitted = f.calls, append(search.Omitted, f.unjudged...)
 	if f.Inconclusive > 1 {
 		search.Omitted = append(search.Omitted, fmt.Sprintf("%d runs of the search were inconclusive; the first is listed", f.Inconclusive))
 	}

@@ -104,7 +104,8 @@ func (s *sorter) recordUsual(got assessment) {
 }
 
 func (s *sorter) assess(p plan, r reports.Run) assessment {
-	return assessment{judge.SearchPlan{MayRefuse: p.refusable || p.mayNotGrant, Drawn: p.drawn, Usual: s.usual}.Assess(r), r}
+	of := judge.SearchPlan{MayRefuse: p.refusable || p.mayNotGrant, Drawn: p.drawn, Directed: p.directed, Usual: s.usual}
+	return assessment{of.Assess(r), r}
 }
 
 // causeOf returns the faults and their injection points. It omits the points for an excused run,
@@ -157,10 +158,10 @@ func (s *sorter) group(p plan, got assessment) Group {
 	return g
 }
 
-// repeats reports whether a drawn plan shows a bug that is already known. Its other violations
+// repeats reports whether a drawn or directed plan shows a bug that is already known. Its other violations
 // may be effects of that bug.
 func (s *sorter) repeats(p plan, got assessment) bool {
-	return p.drawn && slices.ContainsFunc(judge.Causes(got.run), func(c reports.Cause) bool {
+	return (p.drawn || p.directed) && slices.ContainsFunc(judge.Causes(got.run), func(c reports.Cause) bool {
 		return c.Severity() == checks.Bug && s.bugs[c.Name()]
 	})
 }

@@ -260,6 +260,8 @@ type plan struct {
 	mayNotGrant bool
 	// drawn plans have a random workload and random faults, which may be none.
 	drawn bool
+	// directed plans are those of [searcher.runDirected], and triesCall is set for the rows of [callStates].
+	directed, triesCall bool
 	// class is set by [classify].
 	class string
 	// base is the run that the plan varies.

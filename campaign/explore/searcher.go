@@ -68,7 +68,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 	}()
 	for _, m := range runVariants {
-		if lock, _ := x.lock(); !m.applies(x.TTL) || m == shortLease && (lock.MinHold > shortLeaseTTL || lock.FixedTTL > 0) || x.Runs > 0 && x.findings.Plans >= x.Runs {
+		if !m.applies(x.TTL) || m == shortLease && !x.allowsTTL(shortLeaseTTL) || x.Runs > 0 && x.findings.Plans >= x.Runs {
 			continue
 		}
 		base := x.baseRun(m)
@@ -108,7 +108,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 		if m == calm {
 			x.benign = demonstrate.Habits(run, h)
-			x.findings.untraced = untracedKey(h)
+			x.findings.untraced, x.findings.calls = untracedKey(h), successfulCalls(h)
 		}
 		if unknown := h.Header.Unsimulated; len(unknown) > 0 { // all other runs would need them too
 			return nil, fmt.Errorf("%s cannot be explored: %w %s, which the lock needs: run a real server in it with --server PATH (Config.ServerPath)", x.Lock, errUnsupported, strings.Join(unknown, ", "))
@@ -291,10 +291,15 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 		if p.drawn { // it tests beyond what a suite promises, so it does not make the result unknown
 			f.DrawnUnknown++
 			f.drawnReason = cmp.Or(f.drawnReason, r.Checks[0].Reason)
+		} else if p.directed {
+			f.unjudged = append(f.unjudged, p.cause()+": "+judge.FirstLine(r.Checks[0].Reason))
 		} else {
 			f.addInconclusive(p, r)
 		}
 		return false
+	}
+	if p.triesCall && !faultUntriggered(r) {
+		f.calls.States++
 	}
 	x.sorter.add(p, got)
 	return len(got.Symptoms) == 0 && got.Failure == ""

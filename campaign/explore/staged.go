@@ -17,6 +17,8 @@ const (
 	gap = 0.03
 	// mostStaged limits how many commands of an acquire get a plan.
 	mostStaged = 6
+	// plainError is a reply that no client library retries.
+	plainError = "ERR something is wrong"
 	// releaseUnheard is the fault in which the lock is released between a waiter's refusal and its subscription.
 	releaseUnheard = "release before a waiter listens"
 )
@@ -96,7 +98,7 @@ func renewalRefused(base *scenarios.Scenario) plan {
 // refusal is a short period in which the node answers with errors.
 func refusal(kind string) fault {
 	return fault{kind: kind, step: nemesis.Step{
-		Fault: nemesis.ErrorReply{Node: []string{cluster.NodeName(1)}, Reply: "ERR something is wrong"}, For: nemesis.TTLs(0.12),
+		Fault: nemesis.ErrorReply{Node: []string{cluster.NodeName(1)}, Reply: plainError}, For: nemesis.TTLs(0.12),
 	}}
 }
 

@@ -135,7 +135,7 @@ var table = []Check{
 	{Continuity, "a successful extend means that the lock was held without interruption",
 		[]string{"owner-between", "gap"}, gravityOther},
 	{Validity, "the validity reported to a holder ends no later than the key expires",
-		[]string{"too-late", "over-at-grant"}, gravityOther},
+		[]string{"too-late", "over-at-grant", "no-drift"}, gravityOther},
 	{TTL, "every lock key has the requested TTL",
 		[]string{"no-ttl", "gone", "too-long", "too-short", "shrinks"}, gravityOther},
 	{Orphans, "no key remains after a release or a failed acquire",
@@ -148,6 +148,7 @@ var table = []Check{
 		[]string{
 			"no-but-kept", "no-but-quorum", "no-but-valid", "yes-but-gone", "yes-but-kept", "no-but-deleted",
 			"gave-up-early", "null-dereference", "never-valid", "never-extends", "never-advances", "never-releases",
+			"yes-after-error", "no-but-extended", "yes-but-used-up",
 		}, gravityOther},
 	{Deadline, "every call returns soon after its deadline",
 		[]string{"never-returned", "late-return"}, gravityOther},

@@ -117,6 +117,8 @@ func Redlock() impl.Spec {
 		KeyPrefix: "redlock:",
 		WallClock: true,
 		Quorum:    true,
+
+		UncheckedRelease: true,
 		Promises: impl.Promises{
 			AtomicCheckAndSet: "on many nodes", Reentrant: "no", RenewsItself: "no",
 			SurvivesNodeLoss: "yes", NeverDeletesAnothers: "yes", GCPauseTolerance: "high",

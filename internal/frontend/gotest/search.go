@@ -28,6 +28,7 @@ func (s *session) runFullSearch() {
 	s.t.Helper()
 	e := s.exploration()
 	e.Params, e.PerClass, e.Drawn = true, explore.DefaultPerClass, explore.DefaultDrawn
+	e.Directed = true
 	if s.Exhaustive {
 		e.PerClass = 0
 	}

@@ -26,7 +26,7 @@ func (s Search) Run(ctx context.Context) (*explore.Findings, []judge.Case) {
 	if s.Fixed {
 		e.Runs = SearchRuns
 	} else {
-		e.PerClass, e.Drawn = 1, drawnRuns
+		e.PerClass, e.Drawn, e.Directed = 1, drawnRuns, true
 	}
 	if s.Short {
 		e.Runs = shortSearchRuns

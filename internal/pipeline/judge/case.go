@@ -52,6 +52,8 @@ type Case struct {
 	OmittedCodes []Reason `json:"omitted_codes,omitempty"`
 	// Coverage is set for the search of an application.
 	Coverage *Coverage `json:"coverage,omitempty"`
+	// Calls is set for the search of a lock.
+	Calls *Calls `json:"calls,omitempty"`
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`
@@ -59,6 +61,16 @@ type Case struct {
 	Repeat string `json:"repeat"`
 	// Run is nil if the case was not run.
 	Run *Run `json:"run,omitempty"`
+}
+
+// Calls is what the search of a lock has seen its calls do.
+type Calls struct {
+	// Acquires, Extends and Releases count the calls that succeeded in its first run, which has no faults.
+	Acquires int `json:"acquires"`
+	Extends  int `json:"extends"`
+	Releases int `json:"releases"`
+	// States counts the pairs of a call and a state that were reached and judged.
+	States int `json:"states"`
 }
 
 // Mode selects how a [Report] counts findings.

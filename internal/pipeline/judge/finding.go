@@ -31,6 +31,9 @@ type Finding struct {
 // fault. No scenario has a colon in its name.
 const SearchPrefix = "explore: "
 
+// DirectedSuffix ends the scenario name of a finding of a directed plan.
+const DirectedSuffix = " (directed)"
+
 // SearchName is the scenario name of the case that stands for a whole fault search.
 const SearchName = "explore"
 
@@ -53,6 +56,9 @@ func Has(list []Finding, f Finding) bool {
 // accepts reports whether an entry of a baseline stands for a finding.
 func (f Finding) accepts(found Finding) bool {
 	f.Cause = cmp.Or(f.Cause, found.Cause)
+	if strings.HasSuffix(found.Scenario, DirectedSuffix) { // the baseline may be older than the plan
+		f.Scenario = found.Scenario
+	}
 	return f.id() == found.id()
 }
 

@@ -25,6 +25,8 @@ type SearchPlan struct {
 	MayRefuse bool
 	// Drawn is true if its workload and faults are random.
 	Drawn bool
+	// Directed is true if it was built to show one kind of bug. Other plans show the limits that its fault runs into.
+	Directed bool
 	// Usual has the names of the symptoms that occur without any fault, and so are not the plan's.
 	Usual map[string]bool
 }
@@ -56,7 +58,8 @@ func (p SearchPlan) Assess(r Run) Assessment {
 		}
 	}
 	a.Symptoms = slices.DeleteFunc(a.Symptoms, func(s Symptom) bool {
-		return p.Usual[s.Name()] || p.Drawn && s.Severity != checks.Bug // several faults at once may cost any lock its availability
+		onlyBugs := p.Drawn || p.Directed // several faults at once may cost any lock its availability
+		return p.Usual[s.Name()] || onlyBugs && s.Severity != checks.Bug
 	})
 	own := slices.DeleteFunc(slices.Clone(a.Symptoms), func(s Symptom) bool { return Waived(s.Violation, InSearch) })
 	if len(own) > 0 {

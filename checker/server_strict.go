@@ -1,0 +1,96 @@
+package checker
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// The kinds that only a strict run can show; see [history.Header.Strict].
+const (
+	// YesAfterError: a release or an extend succeeded although each of its commands got an error.
+	YesAfterError = "yes-after-error"
+	// NoButExtended: an extend failed although a quorum had extended the lease.
+	NoButExtended = "no-but-extended"
+	// YesButUsedUp: a quorum lock's acquire or extend succeeded although its lease had run out during the call.
+	YesButUsedUp = "yes-but-used-up"
+	// NoDrift: the reported end of a lease lacks the drift allowance that the lock declares.
+	NoDrift = "no-drift"
+)
+
+// strictAnswers judges results that another run could excuse. A strict run has one fault at one call and no threads,
+// so that each command belongs to a known call, and each reply has reached the client.
+func (f evidence) strictAnswers() (found []Found) {
+	if !f.History.Header.Strict || !f.Complete() {
+		return nil
+	}
+	rules := []func(lockCall) (Found, bool){f.yesAfterError, f.noButExtended, f.yesButUsedUp}
+	ambiguous := f.ambiguous()
+	for _, c := range f.lockCalls() {
+		for _, rule := range rules {
+			if v, isWrong := rule(c); isWrong && !ambiguous[c.hold] {
+				found = append(found, v)
+			}
+		}
+	}
+	return found
+}
+
+// yesAfterError finds a success that no server has confirmed. A lock may finish the call in the background.
+func (f evidence) yesAfterError(c lockCall) (Found, bool) {
+	h := &f.History.Header
+	if !c.succeeded() || c.F == history.Acquire || c.F == history.Release && h.SilentRelease {
+		return Found{}, false
+	}
+	reply := ""
+	for _, e := range f.History.Events[c.invoke:] {
+		isNextCall := e.T > c.To && e.Op != nil && e.Op.Client == c.Client && e.Op.Type == history.Invoke
+		if isNextCall {
+			break
+		}
+		if e.Server != nil && e.Server.Client == c.Client {
+			if reply = e.Server.Reply; !facts.IsError(reply) {
+				return Found{}, false
+			}
+		}
+	}
+	return f.wrongAnswer(YesAfterError, c, "%s's %s reported success at %s, but each of its commands got an error: %s.",
+		c.Client, c.F, f.At(c.To), reply), reply != ""
+}
+
+// noButExtended finds an extend that needs more than a majority.
+func (f evidence) noButExtended(c lockCall) (Found, bool) {
+	isInTime := c.To+int64(f.History.Header.TTL)/2 < c.hold.LeaseStart+int64(f.History.Header.TTL)
+	if c.succeeded() || c.F != history.Extend || f.Quorum() == 1 || !isInTime {
+		return Found{}, false
+	}
+	var nodes []string
+	for _, s := range f.Keys.Of(c.Client, c.invoke, c.answer) {
+		hasExtended := s.Key == c.hold.Key && s.Owner == c.hold.Alias && s.Moved > 0
+		if hasExtended && !f.disturbed(c.Client, s.Node, c.From, c.To) && !slices.Contains(nodes, s.Node) {
+			nodes = append(nodes, s.Node)
+		}
+	}
+	return f.wrongAnswer(NoButExtended, c, "%s's extend failed at %s, although %d of %d nodes had extended its lease.",
+		c.Client, f.At(c.To), len(nodes), f.History.Header.Nodes), len(nodes) >= f.Quorum()
+}
+
+// yesButUsedUp finds a quorum lock that omits a step of Redlock: a majority counts only if it was collected in less
+// than the validity. A pause may fall after that step, and so excuses the call.
+func (f evidence) yesButUsedUp(c lockCall) (Found, bool) {
+	if !c.succeeded() || c.F == history.Release || f.Quorum() == 1 || f.Paused(c.Client, c.From, c.To) > 0 {
+		return Found{}, false
+	}
+	end, isKnown := f.serverEnd(c.hold, c.answer)
+	return f.wrongAnswer(YesButUsedUp, c, "%s's %s reported success at %s, but a majority had its token only until %s.",
+		c.Client, c.F, f.At(c.To), f.At(end)), isKnown && c.To > facts.After(end, expiryTolerance)
+}
+
+// lacksDrift reports whether a lease that is reported to end margin before its key has less than the declared drift
+// allowance. A quarter of the allowance is left for rounding.
+func (f evidence) lacksDrift(margin int64) bool {
+	h := &f.History.Header
+	allowance := int64(float64(h.TTL) * h.Drift)
+	return h.Strict && margin+int64(expiryTolerance)+f.Slack() < allowance*3/4
+}
