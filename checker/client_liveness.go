@@ -31,6 +31,9 @@ func liveness(f evidence) Result {
 		if len(r.Violations) == 0 {
 			r.Violations = f.lostPermits()
 		}
+		if len(r.Violations) == 0 {
+			r.Violations = f.keptOut()
+		}
 	}
 	r.Violations = append(f.deadlocks(), r.Violations...)
 	if len(r.Violations) > 0 {

@@ -52,21 +52,22 @@ func (f evidence) faultsSettledAt() (at int64) {
 	return at
 }
 
-// allTaken returns the intervals in which all permits of a lock were, or may have been, held.
+// allTaken returns the intervals in which all permits of a lock were, or may have been, held. A lock that
+// is not a semaphore has one.
 func (f evidence) allTaken(lock string) []facts.Interval {
 	var had []facts.Interval
 	for _, a := range f.Acquisitions {
 		switch {
 		case a.Lock != lock:
 		case a.Held() && a.ReleaseOutcome == history.OK:
-			had = append(had, facts.Interval{From: a.Done, To: a.ReleaseDone})
+			had = append(had, facts.Interval{From: a.Done, To: max(a.ReleaseDone, f.keptUntil(a))})
 		case a.Held():
 			had = append(had, facts.Interval{From: a.Done, To: max(a.LeaseEnd, a.BeliefEnd)})
 		case a.Outcome == history.Info:
 			had = append(had, facts.Interval{From: a.Done, To: facts.After(a.Done, f.History.Header.TTL)})
 		}
 	}
-	return facts.Deep(had, f.Permits())
+	return facts.Deep(had, max(f.Permits(), 1))
 }
 
 // keptWaiting returns the attempts that took over a quarter of a TTL or were refused with no other

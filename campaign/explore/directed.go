@@ -20,7 +20,7 @@ func (x *searcher) runDirected(ctx context.Context) {
 	if !x.Directed || !isRunnable || x.stopped {
 		return
 	}
-	plans := x.callPlans()
+	plans := slices.Concat(x.callPlans(), x.waiterPlans())
 	x.runAll(ctx, slices.DeleteFunc(plans, func(p plan) bool { return !probe.HasFaults(x.probed, p.scenario) }))
 }
 
