@@ -19,7 +19,11 @@ const (
 // may clean up with its own context. The minimum is one blocked read plus a second: go-redis
 // reads ignore the context by default, and time out after 3 s.
 func (f evidence) deadlineGrace() int64 {
-	return int64(max(f.History.Header.TTL, 4*time.Second))
+	grace := f.History.Header.TTL
+	if f.History.Header.Strict && len(f.Faults) == 0 { // no cleanup has to wait for a server
+		grace /= 2
+	}
+	return int64(max(grace, 4*time.Second))
 }
 
 // deadline checks that every call returns within the grace period after its deadline. A call that

@@ -7,7 +7,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
-	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -20,8 +19,8 @@ func (x *searcher) runDirected(ctx context.Context) {
 	if !x.Directed || !isRunnable || x.stopped {
 		return
 	}
-	plans := slices.Concat(x.callPlans(), x.waiterPlans())
-	x.runAll(ctx, slices.DeleteFunc(plans, func(p plan) bool { return !probe.HasFaults(x.probed, p.scenario) }))
+	plans := slices.Concat(x.callPlans(), x.waiterPlans(), x.hazardPlans())
+	x.runAll(ctx, x.runnable(plans))
 }
 
 // directedPlan returns the calm base run, without extends and readers, as arrange has changed it.

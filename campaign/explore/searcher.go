@@ -124,11 +124,14 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			all = append(all, special...)
 		}
 	}
-	all = slices.DeleteFunc(all, func(p plan) bool { return !probe.HasFaults(x.probed, p.scenario) })
-	if x.keep != nil {
-		all = slices.DeleteFunc(all, func(p plan) bool { return !x.keep(p) })
-	}
-	return all, nil
+	return x.runnable(all), nil
+}
+
+// runnable returns the plans whose faults the lock's store has.
+func (x *searcher) runnable(plans []plan) []plan {
+	return slices.DeleteFunc(plans, func(p plan) bool {
+		return !probe.HasFaults(x.probed, p.scenario) || x.keep != nil && !x.keep(p)
+	})
 }
 
 // specialPlans lists the plans that depend on what the calm base run has shown of the lock.

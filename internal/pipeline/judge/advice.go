@@ -29,6 +29,9 @@ func (v violation) describe(e *Exemption) (title, fix string) {
 	case v.Threads:
 		return "two threads that share a lock object hold the lock together",
 			"Make the acquisition or the thread the owner, not the lock object. If the object is never shared, accept this in a baseline."
+	case v.hasClockOffset() && (followsFromLoss(v) || v.check == checks.TTL || v.Kind == checker.TooLate):
+		return "a lease ends early if the client's clock is behind the server's",
+			"Send a duration (PX, PEXPIRE) instead of a time of day, or read TIME in the script."
 	case v.ClientClock && d.Severity == checks.Bug:
 		return d.Title + " when a client's clock jumps",
 			"Let the server decide when a lease ends (a TTL, or TIME in a script), and measure durations with a monotonic clock."

@@ -174,7 +174,9 @@ func (v violation) lostNodes() (data, clocks []string) {
 	for _, f := range v.faults() {
 		switch f.Fault {
 		case nemesis.Clock{}.Kind():
-			clocks = append(clocks, f.On...)
+			if !v.hasClockOffset() {
+				clocks = append(clocks, f.On...)
+			}
 		case nemesis.Failover{}.Kind(), history.Promotion:
 			data = append(data, f.On...)
 		case nemesis.Kill{}.Kind(), nemesis.Flush{}.Kind(), nemesis.Evict{}.Kind():
@@ -188,6 +190,15 @@ func (v violation) lostNodes() (data, clocks []string) {
 		}
 	}
 	return data, clocks
+}
+
+// hasClockOffset reports whether the only fault of a strict run has set the servers' clocks before the first command.
+// That is no jump: it stands for clients whose clocks are wrong.
+func (e *evidence) hasClockOffset() bool {
+	if !e.History.Header.Strict || len(e.Faults) != 1 {
+		return false
+	}
+	return e.Faults[0].Fault == nemesis.Clock{}.Kind() && e.Faults[0].Start == 0
 }
 
 // lostConnection reports whether a fault may have ended the connection that is the lock. Others

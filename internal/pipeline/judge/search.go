@@ -58,7 +58,8 @@ func (p SearchPlan) Assess(r Run) Assessment {
 		}
 	}
 	a.Symptoms = slices.DeleteFunc(a.Symptoms, func(s Symptom) bool {
-		onlyBugs := p.Drawn || p.Directed // several faults at once may cost any lock its availability
+		ignoresDeadline := s.Check == checks.Deadline && s.Violation.Fault == ""
+		onlyBugs := p.Drawn || p.Directed && !ignoresDeadline // several faults may cost any lock its availability
 		return p.Usual[s.Name()] || onlyBugs && s.Severity != checks.Bug
 	})
 	own := slices.DeleteFunc(slices.Clone(a.Symptoms), func(s Symptom) bool { return Waived(s.Violation, InSearch) })
