@@ -69,7 +69,8 @@ and fail the gate only with --fail-on.
 
 A gate runs a suite of locks, scenarios and seeds, and compares the results with the
 scenarios' expectations and with a baseline of known findings. A finding is identified
-by its lock, scenario, check and kind, not by its seed. A new finding fails the gate;
+by its defect in the suite auto, and otherwise by its lock, scenario, check and kind,
+never by its seed. A new finding fails the gate;
 a baseline finding that no longer occurs is reported. Runs are never retried.
 
 The suite is read from --config, or from holdfast.yaml if it exists. Without a

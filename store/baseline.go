@@ -49,6 +49,10 @@ func ReadBaseline(path string) (*Baseline, error) {
 		if f.Lock == "" || f.Scenario == "" || f.Check == "" || f.Kind == "" {
 			return nil, fmt.Errorf("read the baseline: %s: finding %d lacks its lock, scenario, check or kind", path, i+1)
 		}
+		if d := f.Defect; (f.Scenario == judge.AnyScenario) != (d.Title != "" && d.Severity != "" && d.Triggers != "") {
+			return nil, fmt.Errorf("read the baseline: %s: finding %d needs both the scenario %q and a defect "+
+				"with its severity, title and triggers, or neither", path, i+1, judge.AnyScenario)
+		}
 		if f.Kind == string(checker.Unknown) && f.Note == "" {
 			return nil, fmt.Errorf("read the baseline: %s: finding %d accepts an unknown result without a reason: add a \"note\"", path, i+1)
 		}
@@ -76,8 +80,14 @@ func (b *Baseline) Updated(g *reports.Gate) *Baseline {
 	return out
 }
 
-// Add accepts a finding, if it is not there yet.
+// Add accepts a finding, if it is not there yet. An entry for the same defect is widened, and keeps its note.
 func (b *Baseline) Add(f reports.Finding) {
+	for i, old := range b.Findings {
+		if wider, isSame := old.Widen(f); isSame {
+			b.Findings[i] = wider
+			return
+		}
+	}
 	if !reports.Has(b.Findings, f) {
 		b.Findings = append(b.Findings, f)
 	}

@@ -12,7 +12,7 @@ import (
 // of a scenario. For a panic or hang, the location in the code is used instead of the cause.
 func (f *Findings) Finding(g Group) reports.Finding {
 	cause := g.Cause
-	if at := crashSite(g.Stack); g.Check == verdict.Conduct && at != "" {
+	if at := judge.CrashSite(g.Stack); g.Check == verdict.Conduct && at != "" {
 		cause = at
 	}
 	return reports.Finding{Lock: f.Lock, Scenario: judge.SearchPrefix + cause, Check: g.Check, Kind: g.Kind}

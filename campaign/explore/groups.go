@@ -128,7 +128,7 @@ func groupKey(p plan, got assessment) string {
 	v := got.Symptoms[0]
 	key := v.Name() + "\x00"
 	if v.Check == verdict.Conduct {
-		return key + crashSite(v.Stack)
+		return key + judge.CrashSite(v.Stack)
 	}
 	return key + causeOf(p, got)
 }
@@ -253,17 +253,4 @@ func (s *sorter) sorted() []Group {
 			cmp.Compare(a.Faults, b.Faults), cmp.Compare(a.best.size(), b.best.size()), cmp.Compare(a.best.lastPoint(), b.best.lastPoint()))
 	})
 	return out
-}
-
-// crashSite returns the innermost function of a stack trace outside the standard library: where
-// the lock panicked or hangs.
-func crashSite(stack string) string {
-	for line := range strings.Lines(stack) {
-		host, _, ok := strings.Cut(line, "/")
-		if ok && strings.Contains(host, ".") && !strings.ContainsAny(host, " \t") {
-			line, _, _ = strings.Cut(strings.TrimSpace(line), "(0x")
-			return strings.TrimSuffix(line, "(...)")
-		}
-	}
-	return ""
 }

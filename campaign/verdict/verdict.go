@@ -62,6 +62,9 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 		run.Errors = reports.Errors(res.History, run.Checks)
 	}
 	run = Failed(run, res.Err)
+	if res.History != nil && !run.Matched {
+		run.Triggers = judge.Triggers(res.History)
+	}
 	if res.History == nil || res.Err != nil {
 		return run
 	}

@@ -81,7 +81,7 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 		return v.describeOrphan(d)
 	case checker.NoGrant:
 		if v.Severity == checks.Availability {
-			return "a free lock is not granted until a key expires or a waiter retries", ""
+			return titleBlockedUntilExpiry, ""
 		}
 	case checker.LateReturn:
 		if !v.External {
@@ -90,6 +90,9 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 	}
 	return "", d.Fix
 }
+
+// titleBlockedUntilExpiry is the title of a free lock that is refused for at most a TTL.
+const titleBlockedUntilExpiry = "a free lock is not granted until a key expires or a waiter retries"
 
 // titleFailedRenewal is the title of a renewal that stops after a fault.
 const titleFailedRenewal = "renewal stops for good after a failed attempt"

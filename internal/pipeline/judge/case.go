@@ -105,6 +105,13 @@ type rating struct {
 	Violation checker.Found
 	Severity  checks.Severity
 	State     State
+	// occurrence is set if the finding is a cause.
+	occurrence Finding
+}
+
+// matches reports whether an entry of a baseline stands for the finding.
+func (f rating) matches(entry Finding) bool {
+	return entry.accepts(f.Finding) || entry.covers(f.occurrence)
 }
 
 // rate returns the findings of a case with their severities and states.
@@ -122,7 +129,9 @@ func (r *Report) rate(c *Case) []rating {
 		for _, cause := range causes {
 			f := Finding{Lock: c.Run.Lock, Scenario: c.Run.Scenario, Check: cause.Check, Kind: cause.Kind}
 			f.Cause = cause.Found.Cause
-			all = append(all, rating{Finding: f, Violation: cause.Found, Severity: cause.Severity()})
+			all = append(all, rating{
+				Finding: f, Violation: cause.Found, Severity: cause.Severity(), occurrence: occurrence(cause, c),
+			})
 		}
 	}
 	for i := range all {
@@ -145,7 +154,7 @@ func (r *Report) state(c *Case, f rating, all []rating) State {
 		return Tolerated
 	case r.Mode != ModeGate && f.Check == checks.Conduct && c.Scenario == calmScenario:
 		return New
-	case Accepts(r.accepted(), f.Finding):
+	case slices.ContainsFunc(r.accepted(), f.matches):
 		return Known
 	case r.Mode != ModeGate && slices.ContainsFunc(all, func(o rating) bool {
 		// Baselines of earlier releases name only the first cause in a chain.

@@ -107,6 +107,7 @@ func Recall(now, stored Run) Run {
 	}
 	now.About, now.Expected = stored.About, stored.Expected
 	now.Error, now.Failure = cmp.Or(stored.Error, now.Error), stored.Failure
+	now.Triggers = stored.Triggers
 	now.Leaks, now.StoodStill = stored.Leaks, stored.StoodStill
 	now.Checks = slices.Clone(now.Checks)
 	for i, r := range now.Checks {

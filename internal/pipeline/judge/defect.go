@@ -32,6 +32,9 @@ type Defect struct {
 	Index     int      `json:"index"`
 	Part      int      `json:"part,omitempty"`
 	Repeat    string   `json:"repeat"`
+
+	// occurrences has an entry for each run that shows the defect.
+	occurrences []Finding
 }
 
 // Name returns the check and the kind, such as "ownership: foreign-delete".
@@ -84,6 +87,9 @@ func defectsOf(c *Case, rated []rating) []Defect {
 	var all []Defect
 	for _, cause := range causes {
 		d := NewDefect(cause, c)
+		if o := occurrence(cause, c); slices.ContainsFunc(rated, func(f rating) bool { return f.occurrence == o }) {
+			d.occurrences = []Finding{o}
+		}
 		for _, f := range rated {
 			if cause.includes(f.Finding) && d.Severity.AtLeast(f.Severity) && f.State.compare(d.State) < 0 {
 				d.State = f.State
@@ -109,6 +115,7 @@ func mergeDefects(all []Defect) []Defect {
 			continue
 		}
 		m := &merged[i]
+		m.occurrences = append(m.occurrences, d.occurrences...)
 		m.Scenarios = appendNew(m.Scenarios, d.Scenarios...)
 		m.Effects = slices.DeleteFunc(appendNew(m.Effects, append(d.Effects, d.Name())...), func(name string) bool { return name == m.Name() })
 	}

@@ -42,6 +42,9 @@ type Exemption struct {
 // failsFast names the only exemption for refusals that no key on a server explains.
 const failsFast = "fails-fast"
 
+// untilExpiry names the exemption for a key that a fault or a timeout has left.
+const untilExpiry = "until-expiry"
+
 // exemptions is the complete list. The first rule that applies wins.
 var exemptions = []Exemption{{
 	Name: "invalid-ttl", Severity: checks.Limit, Waiver: Omitted,
@@ -176,7 +179,7 @@ var exemptions = []Exemption{{
 		return (v.Quorum() > 1 || v.Sessions) && v.onlyReplyMissed() && (v.Kind == checker.Orphan || blockedWithinTTL(v))
 	},
 }, {
-	Name: "until-expiry", Severity: checks.Availability,
+	Name: untilExpiry, Severity: checks.Availability,
 	Reason: "after a fault or a timeout the lock is unavailable, but only until its key expires",
 	applies: func(v violation) bool {
 		if v.rejectedRelease() != "" {

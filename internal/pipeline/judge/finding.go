@@ -23,6 +23,8 @@ type Finding struct {
 	// Cause is the cause of an application's finding. An entry of a baseline without a cause accepts every cause
 	// of its kind.
 	Cause string `json:"cause,omitempty"`
+	// Defect is set in an entry of a baseline that accepts a defect of a lock in [AnyScenario].
+	Defect AcceptedDefect `json:"defect,omitzero"`
 	// Note explains why the finding is accepted. It is not part of the identity.
 	Note string `json:"note,omitempty"`
 }
@@ -45,7 +47,8 @@ func (f Finding) id() Finding { f.Note = ""; return f }
 // CompareFindings orders findings as baselines and reports list them.
 func CompareFindings(a, b Finding) int {
 	return cmp.Or(cmp.Compare(a.Lock, b.Lock), cmp.Compare(a.Scenario, b.Scenario),
-		cmp.Compare(a.Check, b.Check), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Cause, b.Cause))
+		cmp.Compare(a.Check, b.Check), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Cause, b.Cause),
+		cmp.Compare(a.Defect.Title, b.Defect.Title))
 }
 
 // Has reports whether list contains f, ignoring notes.

@@ -120,7 +120,7 @@ func (r *Report) Evaluate() {
 	r.Defects, r.Suspicions = mergeDefects(defects), mergeDefects(suspicions)
 	r.collectFindings(rated)
 	r.collectGaps()
-	r.compareBaseline()
+	r.compareBaseline(slices.Concat(rated...))
 	r.ExitCode = r.tally().ExitCode()
 }
 
@@ -192,7 +192,7 @@ func (r *Report) collectFindings(rated [][]rating) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		f.Of = runs[[2]string{f.Lock, f.Scenario}]
-		if k := slices.IndexFunc(r.accepted(), func(o Finding) bool { return o.accepts(f.Finding) }); k >= 0 {
+		if k := slices.IndexFunc(r.accepted(), worst[f.Finding].matches); k >= 0 {
 			f.Note = r.accepted()[k].Note
 		}
 	}
@@ -201,9 +201,15 @@ func (r *Report) collectFindings(rated [][]rating) {
 // Acceptable returns the entries that a baseline needs for the report to pass.
 func (r *Report) Acceptable() []Finding {
 	var out []Finding
-	for _, f := range r.Findings {
-		if !f.Known && !f.Tolerated {
-			out = append(out, f.Finding)
+	if r.acceptsDefects() {
+		out = r.newDefects()
+	}
+	for i := range r.Cases {
+		for _, f := range r.rate(&r.Cases[i]) {
+			isCovered := slices.ContainsFunc(out, func(entry Finding) bool { return entry.covers(f.occurrence) })
+			if f.State == New && !isCovered && !Has(out, f.Finding) {
+				out = append(out, f.Finding)
+			}
 		}
 	}
 	for _, g := range r.NotTested {
@@ -217,7 +223,7 @@ func (r *Report) Acceptable() []Finding {
 // Narrowed returns the entries that replace an entry of the baseline: one for each cause that it has accepted.
 func (r *Report) Narrowed(entry Finding) (entries []Finding) {
 	for _, f := range r.Findings {
-		if entry.accepts(f.Finding) {
+		if entry.accepts(f.Finding) && entry.Scenario == f.Scenario {
 			f.Note = entry.Note
 			entries = append(entries, f.Finding)
 		}
@@ -233,12 +239,9 @@ func (r *Report) Narrowed(entry Finding) (entries []Finding) {
 
 // compareBaseline finds the baseline entries that no run showed. An entry has vanished only
 // if every run that could show it was conclusive, in every shard.
-func (r *Report) compareBaseline() {
+func (r *Report) compareBaseline(rated []rating) {
 	r.Vanished, r.Untested = []Finding{}, []Finding{}
 	var seen []Finding
-	for _, f := range r.Findings {
-		seen = append(seen, f.Finding)
-	}
 	for _, g := range r.NotTested {
 		f, _ := g.Finding()
 		seen = append(seen, f)
@@ -246,6 +249,7 @@ func (r *Report) compareBaseline() {
 	for _, f := range r.accepted() {
 		switch {
 		case slices.ContainsFunc(seen, f.accepts):
+		case slices.ContainsFunc(rated, func(found rating) bool { return found.matches(f) }):
 		case r.conclusive(f):
 			r.Vanished = append(r.Vanished, f)
 		default:
@@ -257,13 +261,20 @@ func (r *Report) compareBaseline() {
 // conclusive reports whether a finding's scenario was run, and every run reached a verdict.
 func (r *Report) conclusive(f Finding) bool {
 	ran := false
+	isDefect := f.Scenario == AnyScenario
+	if isDefect && !r.acceptsDefects() {
+		return false
+	}
 	for i := range r.Cases {
 		c := &r.Cases[i]
-		if c.Lock != f.Lock || c.Scenario != f.Scenario && (c.Scenario != SearchName || !strings.HasPrefix(f.Scenario, SearchPrefix)) {
+		isItsSearch := c.Scenario == SearchName && strings.HasPrefix(f.Scenario, SearchPrefix)
+		if c.Lock != f.Lock || !isDefect && !isItsSearch && c.Scenario != f.Scenario {
 			continue
 		}
 		ran = true
-		if c.Status != CaseFailed && len(r.Gaps(c)) > 0 || c.Coverage != nil && !c.Coverage.rulesOut(f) {
+		// Nearly every suite has a run in which some check finds nothing to judge.
+		hasGap := slices.ContainsFunc(r.Gaps(c), func(g Gap) bool { return !isDefect || g.State != Tolerated || c.Run == nil })
+		if c.Status != CaseFailed && hasGap || c.Coverage != nil && !c.Coverage.rulesOut(f) {
 			return false
 		}
 	}

@@ -38,6 +38,8 @@ type Run struct {
 	VirtualSeconds float64          `json:"virtual_seconds"`
 	WallSeconds    float64          `json:"wall_seconds"`
 	Checks         []checker.Result `json:"checks"`
+	// Triggers are the kinds of fault in a run that has not met its expectations.
+	Triggers []string `json:"triggers,omitempty"`
 	// Errors counts, by code, the errors that clients received and those that checks found.
 	Errors []ErrorCount `json:"errors,omitempty"`
 	// Error is set if the run itself failed. The checks then judge what had been recorded.

@@ -1,0 +1,140 @@
+package judge
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+)
+
+// AnyScenario is the scenario of a baseline entry that accepts a defect.
+const AnyScenario = "*"
+
+// AcceptedDefect identifies a defect of a lock without the plans and source lines that showed it.
+type AcceptedDefect struct {
+	Severity checks.Severity `json:"severity"`
+	// Title is the defect's title, which names its cause. Also has the titles that the report has merged into it.
+	Title string `json:"title"`
+	Also  Set    `json:"also,omitempty"`
+	// Triggers are the kinds of fault that showed it; see [Triggers].
+	Triggers Set `json:"triggers"`
+}
+
+// Set is a sorted set of lines, and a list in JSON. It is a string because a [Finding] must be comparable.
+type Set string
+
+// Items returns the members of the set.
+func (s Set) Items() []string {
+	return strings.FieldsFunc(string(s), func(r rune) bool { return r == '\n' })
+}
+
+// With returns the set with further members.
+func (s Set) With(items ...string) Set {
+	all := append(s.Items(), items...)
+	slices.Sort(all)
+	return Set(strings.Join(slices.Compact(all), "\n"))
+}
+
+func (s Set) has(item string) bool { return slices.Contains(s.Items(), item) }
+
+// MarshalJSON implements [json.Marshaler].
+func (s Set) MarshalJSON() ([]byte, error) { return json.Marshal(s.Items()) }
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (s *Set) UnmarshalJSON(text []byte) error {
+	var items []string
+	err := json.Unmarshal(text, &items)
+	*s = Set("").With(items...)
+	return err
+}
+
+// occurrence returns the entry that accepts exactly what one run shows of a cause.
+func occurrence(cause Cause, c *Case) Finding {
+	d := AcceptedDefect{Severity: cause.Severity(), Title: cause.Title(), Triggers: Set("").With(c.Run.Triggers...)}
+	if site := CrashSite(cause.result.Reason); cause.Check == checks.Conduct && site != "" {
+		d.Title += " in " + site
+	}
+	switch {
+	case c.Scenario == calmScenario:
+		d.Triggers = triggerCalm
+	case cause.Found.Exemption == untilExpiry:
+		d.Triggers = cmp.Or(d.Triggers, triggerDelay) // the caller's own timeout
+	}
+	d.Triggers = cmp.Or(d.Triggers, triggerWorkload)
+	return Finding{Lock: c.Run.Lock, Scenario: AnyScenario, Check: cause.Check, Kind: cause.Kind, Defect: d}
+}
+
+// symptomChecks see harm that any number of causes can do. The other checks name the code that is wrong.
+var symptomChecks = []string{
+	checks.Exclusion, checks.Updates, checks.Linearizability, checks.Lease, checks.Liveness, checks.Orphans,
+}
+
+// covers reports whether an entry accepts an occurrence: the same defect, which needs no less than it did.
+func (f Finding) covers(o Finding) bool {
+	accepted, found := f.Defect, o.Defect
+	if accepted.Title == "" || f.Lock != o.Lock || accepted.Severity != found.Severity {
+		return false
+	}
+	// Whether anybody runs into a key that is left until it expires depends on timing alone.
+	leavesKey := f.Check == checks.Orphans || f.Kind == checker.NoButKept
+	isEffect := leavesKey && found.Title == titleBlockedUntilExpiry
+	switch {
+	case accepted.Title != found.Title && !accepted.Also.has(found.Title) && !isEffect:
+		return false
+	case accepted.Triggers.has(triggerCalm) || found.Triggers == triggerCalm:
+		return accepted.Triggers.has(triggerCalm)
+	case accepted.Triggers.has(triggerWorkload) || found.Triggers == triggerWorkload:
+		return accepted.Triggers.has(triggerWorkload)
+	}
+	isSymptom := slices.Contains(symptomChecks, o.Check) || o.Kind == checker.NoButKept
+	namesCause := found.Severity == checks.Limit || !isSymptom
+	return namesCause || slices.ContainsFunc(found.Triggers.Items(), accepted.Triggers.has)
+}
+
+// Widen returns the entry that accepts both f and o, and reports whether they are entries for one defect.
+func (f Finding) Widen(o Finding) (Finding, bool) {
+	d := &f.Defect
+	if d.Title == "" || f.Lock != o.Lock || d.Title != o.Defect.Title || d.Severity != o.Defect.Severity {
+		return f, false
+	}
+	d.Also, d.Triggers = d.Also.With(o.Defect.Also.Items()...), d.Triggers.With(o.Defect.Triggers.Items()...)
+	return f, true
+}
+
+// entryOf returns the one entry that accepts all occurrences of a defect. A run with several kinds of fault adds
+// them only if no simpler run explains it.
+func entryOf(occurrences []Finding) Finding {
+	entry := occurrences[0]
+	d := &entry.Defect
+	d.Triggers = ""
+	simplestFirst := func(a, b Finding) int { return len(a.Defect.Triggers.Items()) - len(b.Defect.Triggers.Items()) }
+	for _, o := range slices.SortedStableFunc(slices.Values(occurrences), simplestFirst) {
+		if o.Defect.Title != d.Title {
+			d.Also = d.Also.With(o.Defect.Title)
+		}
+		if triggers := o.Defect.Triggers.Items(); len(triggers) == 1 || !slices.ContainsFunc(triggers, d.Triggers.has) {
+			d.Triggers = d.Triggers.With(triggers...)
+		}
+	}
+	return entry
+}
+
+// acceptsDefects reports whether new entries of the baseline are defects, instead of findings in scenarios.
+func (r *Report) acceptsDefects() bool { return r.Mode == ModeAuto && !r.OnApplication() }
+
+// newDefects returns an entry for each defect that fails the report.
+func (r *Report) newDefects() (entries []Finding) {
+	var all []Defect
+	for i := range r.Cases {
+		all = append(all, r.DefectsOf(&r.Cases[i])...)
+	}
+	for _, d := range mergeDefects(all) {
+		if d.State == New && len(d.occurrences) > 0 {
+			entries = append(entries, entryOf(d.occurrences))
+		}
+	}
+	return entries
+}
