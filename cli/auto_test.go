@@ -34,12 +34,18 @@ func TestAutoThresholdBaselineAndShards(t *testing.T) {
 	if out := gate(reports.ExitExpected, "--baseline", "known.json"); !strings.Contains(out, "\nKNOWN ") || strings.Contains(out, "VANISHED") {
 		t.Errorf("with the baseline:\n%s", out)
 	}
+	quick := gate(reports.ExitExpected, "--baseline", "known.json", "--quick")
+	if !strings.Contains(quick, "tried in 12 states") || !strings.Contains(quick, "most scenarios") || strings.Contains(quick, "VANISHED") {
+		t.Errorf("the quick gate:\n%s", quick)
+	}
 }
 
 func TestAutoUsageErrors(t *testing.T) {
 	for want, args := range map[string][]string{
-		"name it with --lock": {"gate", "--suite", "auto"},
-		`did you mean "bug"`:  {"gate", "--suite", "auto", "--lock", "basic", "--fail-on", "bugs"},
+		"name it with --lock":   {"gate", "--suite", "auto"},
+		"another suite":         {"gate", "--quick", "--suite", "standard"},
+		"needs the whole suite": {"gate", "--quick", "--lock", "basic", "--update-baseline"},
+		`did you mean "bug"`:    {"gate", "--suite", "auto", "--lock", "basic", "--fail-on", "bugs"},
 	} {
 		if r := invoke(t, args...); r.code != 64 || !strings.Contains(r.errs, want) {
 			t.Errorf("%v: exit code %d, want %q:\n%s", args, r.code, want, r.errs)

@@ -40,6 +40,7 @@ type gateFlags struct {
 	server        string
 	baseline      string
 	update, first bool
+	quick         bool
 	runner        runnerFlags
 	failOn        string
 	shard         string
@@ -114,6 +115,7 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	fl.StringVar(&f.out, "out", "runs", `directory to store runs in; "" stores nothing and omits the timelines`)
 	fl.BoolVar(&f.quiet, "quiet", false, "do not show progress")
 	fl.BoolVar(&f.first, "first", false, firstUsage)
+	fl.BoolVar(&f.quick, "quick", false, "run about a tenth of the suite auto, with every call in every state")
 	f.resultOutputs.flags(cmd)
 	f.runner.add(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline")
@@ -199,6 +201,9 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error)
 // readSuite reads the suite from --config or from holdfast.yaml in the current directory, or
 // selects a built-in one.
 func (f *gateFlags) readSuite(cmd *cobra.Command, d *dependencies) (*gate.Suite, error) {
+	if f.quick {
+		return f.quickSuite(cmd)
+	}
 	path := f.config
 	named := cmd.Flags().Changed("suite")
 	if path == "" && !named && isFile(gate.FileName) {
@@ -225,6 +230,21 @@ func (f *gateFlags) readSuite(cmd *cobra.Command, d *dependencies) (*gate.Suite,
 		return nil, &usageError{msg: err.Error()}
 	}
 	return s, nil
+}
+
+// quickSuite returns the suite of --quick, which implies --suite auto.
+func (f *gateFlags) quickSuite(cmd *cobra.Command) (*gate.Suite, error) {
+	switch {
+	case f.config != "" || cmd.Flags().Changed("suite") && f.suite != gate.Auto:
+		return nil, usage(tryGate, "--quick shortens the suite auto and cannot be used with another suite")
+	case f.update:
+		return nil, usage(tryGate, "--update-baseline needs the whole suite and cannot be used with --quick")
+	}
+	s, err := gate.Named(gate.Auto)
+	if err == nil {
+		s.Quick, s.Entries[0].Seeds = true, 1
+	}
+	return s, err
 }
 
 func (f *gateFlags) readBaseline(g *gate.Gate) error {
@@ -335,6 +355,8 @@ func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, job
 		adapters[infile.BaseName(j.Lock)] = infile.IsYAML(j.Lock)
 		if !j.Search {
 			list = append(list, j.Job)
+		} else if g.Suite.Quick {
+			searched += 2 * auto.QuickRuns // with its directed plans
 		} else if !g.Saved.Only {
 			searched += auto.SearchRuns
 		}

@@ -214,7 +214,7 @@ func (g Gate) exploration(j Job) explore.Exploration {
 
 // search runs the fault search of one lock.
 func (g Gate) search(ctx context.Context, j Job) []reports.Case {
-	search := auto.Search{Exploration: g.exploration(j)}
+	search := auto.Search{Exploration: g.exploration(j), Quick: g.Suite.Quick}
 	if g.First || g.Found != nil {
 		search.Exploration.Interim = func(cases []reports.Case) bool {
 			g.watcher.see(cases...)

@@ -43,6 +43,8 @@ type Suite struct {
 	// Only restricts the suite to these locks. In an entry that names no locks, each runs the
 	// scenarios that apply to it, or all of them if none does, as for a user's or a library's lock.
 	Only []string
+	// Quick reduces the suite [Auto] to a few scenarios and a short fault search.
+	Quick bool
 
 	_ struct{} // named fields only
 }
@@ -152,6 +154,9 @@ func (s *Suite) automaticJobs(locks Locks) ([]Job, error) {
 		}
 		lock.Topology = cmp.Or(e.Topology, lock.Topology)
 		names := auto.Scenarios(lock)
+		if s.Quick {
+			names = auto.QuickScenarios()
+		}
 		if n := len(jobs) + len(names)*e.Seeds; n > MaxRuns {
 			return nil, fmt.Errorf("that is %d runs or more: at most %d at a time", n, MaxRuns)
 		}

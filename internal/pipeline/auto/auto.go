@@ -29,6 +29,8 @@ const (
 	SearchRuns = 300
 	// shortSearchRuns limits the search of go test -short.
 	shortSearchRuns = 100
+	// QuickRuns limits the search of a quick gate, apart from its directed plans.
+	QuickRuns = 16
 	// drawnRuns is the number of drawn plans that follow.
 	drawnRuns = 24
 
@@ -93,6 +95,9 @@ func Scenarios(lock impl.Spec) []string {
 	}
 	return names
 }
+
+// QuickScenarios returns the scenarios of a quick gate. Its directed plans stand in for most others.
+func QuickScenarios() []string { return []string{"calm", "slow-work", "holder-dies"} }
 
 func reentrant(lock impl.Spec) bool { return lock.Promises.Reentrant == "yes" }
 

@@ -16,6 +16,8 @@ type Search struct {
 	Fixed bool
 	// Short limits the runs for go test -short.
 	Short bool
+	// Quick limits them further, for gate --quick.
+	Quick bool
 }
 
 // Run runs the search. The first case stands for all of it, and each further one is a finding.
@@ -31,6 +33,9 @@ func (s Search) Run(ctx context.Context) (*explore.Findings, []judge.Case) {
 	if s.Short {
 		e.Runs = shortSearchRuns
 	}
+	if s.Quick {
+		e.Runs = QuickRuns
+	}
 	found, err := e.Run(ctx)
 	cases := e.Cases(found, err)
 	cases[0].Omitted = append(s.Case().Omitted, cases[0].Omitted...)
@@ -44,5 +49,8 @@ func (s Search) Case() judge.Case {
 	lock.Topology = cmp.Or(string(e.Topology), lock.Topology)
 	c := e.Case()
 	c.Omitted = Omitted(lock)
+	if s.Quick {
+		c.Omitted = append(c.Omitted, "most scenarios: run the gate without --quick before a release")
+	}
 	return c
 }

@@ -274,7 +274,8 @@ func (r *Report) conclusive(f Finding) bool {
 		ran = true
 		// Nearly every suite has a run in which some check finds nothing to judge.
 		hasGap := slices.ContainsFunc(r.Gaps(c), func(g Gap) bool { return !isDefect || g.State != Tolerated || c.Run == nil })
-		if c.Status != CaseFailed && hasGap || c.Coverage != nil && !c.Coverage.rulesOut(f) {
+		isPartialSearch := c.Calls != nil && c.Classes == 0
+		if c.Status != CaseFailed && hasGap || isPartialSearch || c.Coverage != nil && !c.Coverage.rulesOut(f) {
 			return false
 		}
 	}
