@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -23,7 +22,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
-	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -339,8 +337,12 @@ func runGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate) error {
 		return err
 	}
 	result := executeGate(ctx, io, f, g, jobs, id)
-	if f.update && !result.Interrupted {
-		if err := updateBaseline(io, f.baseline, result); err != nil {
+	if f.update {
+		again := func(accepted []reports.Finding) *reports.Gate {
+			g.Baseline = &gate.Baseline{Findings: accepted}
+			return executeGate(ctx, io, f, g, jobs, id)
+		}
+		if result, err = acceptFindings(io, f.baseline, result, again); err != nil {
 			return err
 		}
 	}
@@ -391,37 +393,4 @@ func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, job
 		result.Settle()
 	}
 	return result
-}
-
-// baselineTimeout is how long a gate waits for another gate to finish writing the baseline,
-// which takes milliseconds.
-const baselineTimeout = 10 * time.Second
-
-// updateBaseline writes the findings to the baseline and reevaluates the result, so that
-// newly accepted findings do not fail.
-//
-// It rereads the file under a lock on its directory, since another gate may have updated it
-// after this one started.
-func updateBaseline(io streams, path string, g *reports.Gate) error {
-	release, err := store.AwaitClaim(filepath.Dir(path), baselineTimeout)
-	if err != nil {
-		return err
-	}
-	defer release()
-	old, err := store.ReadBaseline(path)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	updated := old.Updated(g)
-	if err := updated.Write(path); err != nil {
-		return err
-	}
-	fresh := len(updated.Findings) + len(g.Vanished)
-	if old != nil {
-		fresh -= len(old.Findings)
-	}
-	fmt.Fprintf(io.err, "holdfast: %s: %s added, %d removed, %d in total\n", path, text.Count(fresh, "finding"), len(g.Vanished), len(updated.Findings))
-	g.Baseline = &reports.GateBaseline{File: path, Findings: append([]reports.Finding{}, updated.Findings...)}
-	g.Settle()
-	return nil
 }

@@ -61,6 +61,10 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 			"Declare them (keys, Config.Keys)", f.untraced))
 	}
 	search.Calls, search.Omitted = f.calls, append(search.Omitted, f.unjudged...)
+	search.Varies = f.Varies
+	if f.Varies {
+		search.Omitted = append(search.Omitted, varies)
+	}
 	if f.Inconclusive > 1 {
 		search.Omitted = append(search.Omitted, fmt.Sprintf("%d runs of the search were inconclusive; the first is listed", f.Inconclusive))
 	}
@@ -79,6 +83,10 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 	}
 	return cases
 }
+
+// varies is listed as not tested for a lock whose runs do not repeat.
+const varies = "every course of each run: with the same seed, this lock's runs differ, so a finding may come and go. " +
+	"--update-baseline repeats the gate to accept them all; in go test, accept with -count 10"
 
 // whyIncomplete returns the end of the sentence about classes that were not run.
 func (f *Findings) whyIncomplete() string {

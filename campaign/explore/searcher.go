@@ -40,6 +40,8 @@ type searcher struct {
 	twoNames bool
 	// classesRun has the classes of which a plan was run.
 	classesRun map[string]bool
+	// executed has the plans of the classes that were run.
+	executed []execution
 	// stopped is true once Interim has ended the search.
 	stopped bool
 }
@@ -229,6 +231,7 @@ func (x *searcher) runAll(ctx context.Context, plans []plan) []plan {
 			p := plans[byName[r.Scenario]]
 			if p.class != "" && !interrupted(r) {
 				x.classesRun[p.class] = true
+				x.executed = append(x.executed, execution{p, courseOf(r)})
 			}
 			if x.take(p, r) && !p.staged && !p.odd {
 				clean = append(clean, p)

@@ -31,6 +31,8 @@ const (
 	shortSearchRuns = 100
 	// QuickRuns limits the search of a quick gate, apart from its directed plans.
 	QuickRuns = 16
+	// replays is the number of plans that are run twice.
+	replays = 32
 	// drawnRuns is the number of drawn plans that follow.
 	drawnRuns = 24
 

@@ -36,6 +36,9 @@ func (s Search) Run(ctx context.Context) (*explore.Findings, []judge.Case) {
 	if s.Quick {
 		e.Runs = QuickRuns
 	}
+	if e.Runs == 0 {
+		e.Replays = replays
+	}
 	found, err := e.Run(ctx)
 	cases := e.Cases(found, err)
 	cases[0].Omitted = append(s.Case().Omitted, cases[0].Omitted...)

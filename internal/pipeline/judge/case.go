@@ -54,6 +54,8 @@ type Case struct {
 	Coverage *Coverage `json:"coverage,omitempty"`
 	// Calls is set for the search of a lock.
 	Calls *Calls `json:"calls,omitempty"`
+	// Varies is true if the search has seen a run of the lock differ from its replay.
+	Varies bool `json:"varies,omitempty"`
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`

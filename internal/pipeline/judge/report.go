@@ -273,8 +273,10 @@ func (r *Report) conclusive(f Finding) bool {
 		}
 		ran = true
 		// Nearly every suite has a run in which some check finds nothing to judge.
-		hasGap := slices.ContainsFunc(r.Gaps(c), func(g Gap) bool { return !isDefect || g.State != Tolerated || c.Run == nil })
-		isPartialSearch := c.Calls != nil && c.Classes == 0
+		hasGap := slices.ContainsFunc(r.Gaps(c), func(g Gap) bool {
+			return !isDefect || g.State != Tolerated || c.Run == nil
+		})
+		isPartialSearch := c.Calls != nil && c.Classes == 0 || c.Varies
 		if c.Status != CaseFailed && hasGap || isPartialSearch || c.Coverage != nil && !c.Coverage.rulesOut(f) {
 			return false
 		}

@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// varyingGates is how many gates go into the baseline of a lock whose runs differ. They miss a finding that shows in
+// every other gate once in a thousand times.
+const varyingGates = 10
+
+// acceptFindings updates the baseline with a result, and returns the last result. If the lock's runs differ, it also
+// accepts what further gates find, which again runs.
+func acceptFindings(
+	io streams, path string, result *reports.Gate, again func(accepted []reports.Finding) *reports.Gate,
+) (*reports.Gate, error) {
+	varies := slices.ContainsFunc(result.Cases, func(c reports.Case) bool { return c.Varies })
+	for n := 1; !result.Interrupted; n++ {
+		if varies {
+			result.Vanished = nil // the next gate may show them again
+		}
+		if err := updateBaseline(io, path, result); err != nil || !varies || n == varyingGates {
+			return result, err
+		}
+		fmt.Fprintf(io.err, "holdfast: the lock's runs differ: running gate %d of %d\n", n+1, varyingGates)
+		result = again(result.Baseline.Findings)
+	}
+	return result, nil
+}
+
+// baselineTimeout is how long a gate waits for another gate to finish writing the baseline,
+// which takes milliseconds.
+const baselineTimeout = 10 * time.Second
+
+// updateBaseline writes the findings to the baseline and reevaluates the result, so that
+// newly accepted findings do not fail.
+//
+// It rereads the file under a lock on its directory, since another gate may have updated it
+// after this one started.
+func updateBaseline(io streams, path string, g *reports.Gate) error {
+	release, err := store.AwaitClaim(filepath.Dir(path), baselineTimeout)
+	if err != nil {
+		return err
+	}
+	defer release()
+	old, err := store.ReadBaseline(path)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	updated := old.Updated(g)
+	if err := updated.Write(path); err != nil {
+		return err
+	}
+	fresh := len(updated.Findings) + len(g.Vanished)
+	if old != nil {
+		fresh -= len(old.Findings)
+	}
+	fmt.Fprintf(io.err, "holdfast: %s: %s added, %d removed, %d in total\n", path, text.Count(fresh, "finding"), len(g.Vanished), len(updated.Findings))
+	g.Baseline = &reports.GateBaseline{File: path, Findings: append([]reports.Finding{}, updated.Findings...)}
+	g.Settle()
+	return nil
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"io"
+	"path/filepath"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// blockedGate returns the result of a gate that has found a blocked lock after one kind of fault.
+func blockedGate(trigger string, varies bool, accepted []reports.Finding) *reports.Gate {
+	run := judge.Conclude(reports.Run{Lock: "l", Scenario: "s", Triggers: []string{trigger}, Checks: []checker.Result{{
+		Name: checks.Liveness, Applies: true, Verdict: checker.Violation, Violations: []checker.Found{{Kind: checker.NoGrant}},
+	}}})
+	g := &reports.Gate{
+		Mode: judge.ModeAuto, Baseline: &reports.GateBaseline{Findings: accepted},
+		Cases: []reports.Case{{Lock: "l", Scenario: "s", Run: &run, Varies: varies}},
+	}
+	g.Settle()
+	return g
+}
+
+func TestABaselineTakesInWhatVaries(t *testing.T) {
+	for varies, want := range map[bool]judge.Set{false: "crash", true: judge.Set("crash").With("delay")} {
+		path := filepath.Join(t.TempDir(), "known.json")
+		again := func(accepted []reports.Finding) *reports.Gate { return blockedGate("delay", false, accepted) }
+		result, err := acceptFindings(streams{err: io.Discard}, path, blockedGate("crash", varies, nil), again)
+		if err != nil || result.ExitCode != reports.ExitExpected {
+			t.Fatalf("exit code %d: %v", result.ExitCode, err)
+		}
+		b, err := store.ReadBaseline(path)
+		if err != nil || len(b.Findings) != 1 || b.Findings[0].Defect.Triggers != want {
+			t.Errorf("varies is %v: the baseline is %+v (%v), want one entry with %q", varies, b, err, want)
+		}
+	}
+}
