@@ -103,7 +103,9 @@ func (s *laneSet) all(client string) []*lane {
 	var out []*lane
 	for _, at := range s.order {
 		if at.client == client {
-			out = append(out, s.lanes[at])
+			if l := s.lanes[at]; !isAll(l.cells, '.') {
+				out = append(out, l)
+			}
 		}
 	}
 	return out
@@ -124,6 +126,11 @@ func (s *laneSet) drawn() []*lane {
 		out = append(out, s.lanes[at])
 	}
 	return out
+}
+
+// isAll reports whether every cell has the same mark.
+func isAll(cells []rune, mark rune) bool {
+	return !slices.ContainsFunc(cells, func(r rune) bool { return r != mark })
 }
 
 // overlapOf intersects the beliefs and the guaranteed leases of several holds.

@@ -102,6 +102,17 @@ func TestDiagramOfWaitingThreads(t *testing.T) {
 	}
 }
 
+func TestDiagramOmitsIdleLanes(t *testing.T) {
+	s := newScript("calm", "basic")
+	s.op(0, "c1", 1, history.Acquire, history.Invoke)
+	s.op(10, "c2", 0, history.Check, history.Note) // it has no mark
+	picture := Diagram(s.h, nil, 100, false)
+	laneOf(t, picture, "c1")
+	if text := strings.Join(picture, "\n"); strings.Contains(text, "\nc2") {
+		t.Errorf("c2 has a lane:\n%s", text)
+	}
+}
+
 func TestDiagramOfAnExpiredKey(t *testing.T) {
 	s := newScript("calm", "basic")
 	s.op(0, "c1", 1, history.Acquire, history.Invoke)

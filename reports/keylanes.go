@@ -139,6 +139,14 @@ func (p *timelineDiagram) keyLanes() (lanes []*lane, omitted int) {
 	slices.SortFunc(places, func(a, b place) int {
 		return cmp.Or(cmp.Compare(a.key, b.key), natural(a.node, b.node))
 	})
+	// An empty lane matters beside the same key on other nodes, or if no key exists at all.
+	inUse := map[string]bool{}
+	for _, at := range places {
+		if !isAll(p.ownership(changes[at]), '.') {
+			inUse[at.key] = true
+		}
+	}
+	places = slices.DeleteFunc(places, func(at place) bool { return len(inUse) > 0 && !inUse[at.key] })
 	if len(places) > maxDrawnNodes {
 		omitted, places = len(places)-maxDrawnNodes, places[:maxDrawnNodes]
 	}
