@@ -2,7 +2,7 @@ package main
 
 // markersVariable names the directory in which an operand creates a file when it first decides. Files need no flush
 // at the end of a test, and no coordination between the tests of several packages.
-const markersVariable = "HOLDFAST_CONDITION_MARKERS"
+const markersVariable = "CONDITION_MARKERS"
 
 // recorderSource is added to each package. It takes the package's name, its number of operands, the name of the
 // environment variable, and the prefix of the markers.
