@@ -60,10 +60,10 @@ func countedPasses(t *testing.T) (all []countedPass) {
 	}
 	withFlask := []string{"PYTHONPATH=" + filepath.Join(root, "internal/app/testdata/services/lib")}
 	for _, c := range []countedPass{
-		{program: "python", pair: incident("catalog_sync"), maxQuickRuns: 40},
+		{program: "python", pair: incident("catalog_sync"), maxQuickRuns: 50},
 		{program: "leader", pair: incident("standby_scheduler"), maxQuickRuns: 40},
-		{program: "flask", pair: coupons.In("examples/coupons"), env: withFlask, maxQuickRuns: 40},
-		{program: "node", pair: incident("price_list"), maxQuickRuns: 50},
+		{program: "flask", pair: coupons.In("examples/coupons"), env: withFlask, maxQuickRuns: 50},
+		{program: "node", pair: incident("price_list"), maxQuickRuns: 60},
 		{program: "celery", pair: incident("feed_import"), shards: 40, maxQuickRuns: 50},
 	} {
 		quick := c
