@@ -49,9 +49,11 @@ func ReadBaseline(path string) (*Baseline, error) {
 		if f.Lock == "" || f.Scenario == "" || f.Check == "" || f.Kind == "" {
 			return nil, fmt.Errorf("read the baseline: %s: finding %d lacks its lock, scenario, check or kind", path, i+1)
 		}
-		if d := f.Defect; (f.Scenario == judge.AnyScenario) != (d.Title != "" && d.Severity != "" && d.Triggers != "") {
-			return nil, fmt.Errorf("read the baseline: %s: finding %d needs both the scenario %q and a defect "+
-				"with its severity, title and triggers, or neither", path, i+1, judge.AnyScenario)
+		d := f.Defect
+		isComplete := f.Scenario == judge.AnyScenario && d.Title != "" && d.Severity != "" && d.Triggers != ""
+		if d != (judge.AcceptedDefect{}) && !isComplete {
+			return nil, fmt.Errorf("read the baseline: %s: finding %d has a defect, which needs the scenario %q, "+
+				"a severity, a title and triggers", path, i+1, judge.AnyScenario)
 		}
 		if f.Kind == string(checker.Unknown) && f.Note == "" {
 			return nil, fmt.Errorf("read the baseline: %s: finding %d accepts an unknown result without a reason: add a \"note\"", path, i+1)

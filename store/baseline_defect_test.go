@@ -1,0 +1,27 @@
+package store
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestADefectInABaselineMustBeComplete(t *testing.T) {
+	const defect = `"defect": {"severity": "bug", "title": "t", "triggers": ["crash"]}`
+	for fields, isValid := range map[string]bool{
+		`"scenario": "*"`:                           true, // earlier releases read it too
+		`"scenario": "*", ` + defect:                true,
+		`"scenario": "calm", ` + defect:             false,
+		`"scenario": "*", "defect": {"title": "t"}`: false,
+	} {
+		path := filepath.Join(t.TempDir(), "known.json")
+		entry := `{"lock": "l", "check": "c", "kind": "k", ` + fields + `}`
+		text := `{"schema": "` + BaselineSchema + `", "findings": [` + entry + `]}`
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := ReadBaseline(path); (err == nil) != isValid {
+			t.Errorf("%s: got the error %v, want one: %v", fields, err, !isValid)
+		}
+	}
+}
