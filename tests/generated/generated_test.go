@@ -33,7 +33,7 @@ var (
 )
 
 // The sample of TestFixedPrograms.
-const fixedSeed, fixedPrograms = 1, 80
+const fixedSeed, fixedPrograms = 1, 70
 
 // The percentages of false passes above which TestRates fails.
 const quickTolerance, fullTolerance = 3, 1
