@@ -79,7 +79,7 @@ func (w pipeline) calmPlans(alone *facts.Facts) []plan.Plan {
 	plans := w.meetings(alone)
 	if !w.hasArrivals() {
 		plans = plans[:1]
-		for _, starts := range (endless{w.job}).arrivals(alone) {
+		for _, starts := range endless(w).arrivals(alone) {
 			plans = append(plans, w.withStop(plan.Plan{Starts: starts, ColdStart: true}))
 		}
 		return plans
