@@ -60,7 +60,7 @@ func TestBugsFromScratch(t *testing.T) {
 func TestSampleOfForms(t *testing.T) {
 	all := load(t)
 	var sample table
-	for _, name := range []string{"raffle_draw", "raffle_draw-fixed", "standby_scheduler"} {
+	for _, name := range []string{"catalog_sync", "raffle_draw-fixed", "standby_scheduler"} {
 		sample = append(sample, all.find(t, "application/"+name))
 	}
 	sample.each(t, func(t *testing.T, e known.Entry) { testForms(t, e, "command", "procfile", "sleeper", "poller") })

@@ -130,8 +130,10 @@ func sampleOutput(runs []*outcome) string {
 // holdersFail returns the program's error if one worker alone fails, or if no holder of a lock
 // ever gets through its work.
 func (c *calibration) holdersFail() (failure reason) {
-	if c.alone.Exit(1).Status != 0 {
-		return c.planner.workload().failureOf(c.alone, 1)
+	for i, exit := range c.alone.Exits[:c.alone.Workers] {
+		if exit.Status != 0 {
+			return c.planner.workload().failureOf(c.alone, i+1)
+		}
 	}
 	for _, o := range c.judged() {
 		f := c.examine(o)

@@ -121,10 +121,14 @@ func (pipeline) firstStop(limit time.Duration) time.Duration {
 	return programsStop
 }
 
-// objection objects to a program or a request that fails, and to a server without requests.
+// objection objects to a program or a request that fails. A holder's failure in the run by which the application is
+// judged may be the sign of a bug, such as a lease that has ended, and is left to [calibration.holdersFail].
 func (w pipeline) objection(alone *outcome) reason {
+	f := facts.Examine(alone.Trace, w.profile)
+	isJudged := alone.plan.Commands == nil && alone.Stop != longerProgramsStop
 	for i, exit := range alone.Exits[:alone.Workers] {
-		if exit.Status != 0 {
+		mayShowBug := isJudged && f.HasAcquired(i+1, len(f.Events))
+		if exit.Status != 0 && !mayShowBug {
 			return w.withDirections(w.failureOf(alone, i+1))
 		}
 	}
