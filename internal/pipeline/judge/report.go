@@ -204,12 +204,17 @@ func (r *Report) Acceptable() []Finding {
 	if r.acceptsDefects() {
 		out = r.newDefects()
 	}
+	isCovered := map[Finding]bool{}
 	for i := range r.Cases {
 		for _, f := range r.rate(&r.Cases[i]) {
-			isCovered := slices.ContainsFunc(out, func(entry Finding) bool { return entry.covers(f.occurrence) })
-			if f.State == New && !isCovered && !Has(out, f.Finding) {
-				out = append(out, f.Finding)
+			if slices.ContainsFunc(out, f.matches) {
+				isCovered[f.Finding] = true
 			}
+		}
+	}
+	for _, f := range r.Findings {
+		if !f.Known && !f.Tolerated && !isCovered[f.id()] {
+			out = append(out, f.Finding)
 		}
 	}
 	for _, g := range r.NotTested {
