@@ -103,9 +103,7 @@ func (s *laneSet) all(client string) []*lane {
 	var out []*lane
 	for _, at := range s.order {
 		if at.client == client {
-			if l := s.lanes[at]; !isAll(l.cells, '.') {
-				out = append(out, l)
-			}
+			out = append(out, s.lanes[at])
 		}
 	}
 	return out
@@ -123,7 +121,9 @@ func (s *laneSet) lanesOfEvent(client string, acq int) []*lane {
 func (s *laneSet) drawn() []*lane {
 	var out []*lane
 	for _, at := range s.order {
-		out = append(out, s.lanes[at])
+		if l := s.lanes[at]; !isAll(l.cells, '.') {
+			out = append(out, l)
+		}
 	}
 	return out
 }
