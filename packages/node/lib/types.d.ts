@@ -123,7 +123,7 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   fenced?: boolean
   /** Answers HTTP, HTTPS and SMTP to any host inside the simulation. */
   outbound?: boolean
-  /** A file of WireMock mappings with those answers. It implies outbound. */
+  /** A file or directory of WireMock mappings with those answers. It implies outbound. */
   stubs?: string
   /** Requires that no effect happens more often, and no update is lost, than with one worker at a time. */
   serial?: boolean

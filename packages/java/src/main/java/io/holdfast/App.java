@@ -124,7 +124,7 @@ public final class App extends Options<App> {
         return flag("outbound", true);
     }
 
-    /** Is like {@link #outbound}, with the answers from a file of WireMock mappings. */
+    /** Is like {@link #outbound}, with the answers from a file or directory of WireMock mappings. */
     public App stubs(String path) {
         return flag("stubs", path);
     }
