@@ -45,7 +45,8 @@ func loadsScriptOnce(n node) {
 			reply, _ = n.try("EVAL", takeScript, 1, "lock", n.id)
 		}
 		if reply == "OK" {
-			_, _ = n.try("EVAL", storeScript+` redis.call("del", KEYS[3])`, 3, "count", "log", "lock", n.readFor(shortWork))
+			const release = ` if redis.call("get", KEYS[3]) == ARGV[2] then redis.call("del", KEYS[3]) end`
+			_, _ = n.try("EVAL", storeScript+release, 3, "count", "log", "lock", n.readFor(shortWork), n.id)
 		}
 		time.Sleep(time.Second)
 	}
