@@ -204,12 +204,20 @@ func TestShardsCoverTheSearch(t *testing.T) {
 	if err != nil || merged.ExitCode != judge.ExitViolation || merged.Defects[0].Kind != "interrupted" {
 		t.Errorf("%v: %+v", err, merged)
 	}
-	faults := func(shard, shards int) int {
+	faults := func(shard, shards int) (pauses, others int) {
 		_, r := runSearch(t, shop{guarded: true}.app(), search.Search{Shard: shard, Shards: shards})
-		return r.Coverage().Struck() + r.Coverage().Missed + r.Coverage().Pairs
+		c := r.Coverage()
+		return c.Faults["pause"], c.Struck() + c.Missed + c.Pairs - c.Faults["pause"]
 	}
-	first, second, all := faults(1, 2), faults(2, 2), faults(1, 1)
+	firstPauses, first := faults(1, 2)
+	secondPauses, second := faults(2, 2)
+	allPauses, all := faults(1, 1)
 	if first+second != all || min(first, second) == 0 {
 		t.Errorf("two shards inject %d and %d faults, and the whole search %d", first, second, all)
+	}
+	// A shard retimes a pause that has missed its rival, because it cannot know that another shard's pause has not.
+	const maxRetimed = 3
+	if extra := firstPauses + secondPauses - allPauses; extra < 0 || extra > maxRetimed || allPauses == 0 {
+		t.Errorf("two shards inject %d and %d pauses, and the whole search %d", firstPauses, secondPauses, allPauses)
 	}
 }
