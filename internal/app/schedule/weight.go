@@ -75,6 +75,14 @@ func (r Run) weighRequest(event int) weight {
 		return incidental
 	case r.IsFromFramework(event), r.IsVote(event):
 		return background
+	case r.findsQueueEmpty(event):
+		return background // such polls must not displace the request that fills the queue
 	}
 	return relevant
+}
+
+// findsQueueEmpty reports whether a request asks in vain for work from another program.
+func (r Run) findsQueueEmpty(event int) bool {
+	concernsInvariant := r.TouchesLock(event) || r.IsChecked(event)
+	return r.mayReachProgram(event) && r.Events[event].Got(trace.False) && !concernsInvariant
 }
