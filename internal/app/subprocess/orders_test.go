@@ -84,12 +84,14 @@ func TestAClockThatIsAheadIsALimit(t *testing.T) {
 	const worker = `
 call('PING')
 TAKE = "if tonumber(redis.call('get', KEYS[1]) or 0) < tonumber(ARGV[1]) then return redis.call('set', KEYS[1], ARGV[1] + 60) end"
-if call('SETNX', 'lock', int(time.time()) + 60) == '1' or call('EVAL', TAKE, 1, 'lock', int(time.time())):
+GIVE = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end"
+now = int(time.time())
+if call('SETNX', 'lock', now + 60) == '1' or call('EVAL', TAKE, 1, 'lock', now):
  if not call('GET', 'done'):
   call('SET', 'done', 1)
   print('sent')
- call('DEL', 'lock')`
-	usesServerClock := strings.Replace(worker, "int(time.time())", "int(call('EVAL', 'return redis.call(\"time\")[1]', 0))", 2)
+ call('EVAL', GIVE, 1, 'lock', now + 60)`
+	usesServerClock := strings.Replace(worker, "int(time.time())", "int(call('EVAL', 'return redis.call(\"time\")[1]', 0))", 1)
 	runCases(t, map[string]searchCase{
 		"broken": {worker: worker, once: "sent", cause: causes.ClockAhead, holds: func(r *judge.Report) bool {
 			hasBug := slices.ContainsFunc(r.Defects, func(d judge.Defect) bool { return d.Severity != checks.Limit })

@@ -175,7 +175,8 @@ func TestAPassNeedsAHolderThatWorks(t *testing.T) {
 func TestAPassSaysWhatItCovered(t *testing.T) {
 	searchCase{worker: sendsOnce, once: "sent", holds: func(r *judge.Report) bool {
 		c := r.Coverage()
-		return c.Workers == 2 && c.Requests == 4 && c.Faults["lose-reply"] == 7 && len(r.NotTested) == 0
+		const lostReplies = 7 + 3 // three of the runs are repeated with a restart
+		return c.Workers == 2 && c.Requests == 4 && c.Faults["lose-reply"] == lostReplies && len(r.NotTested) == 0
 	}}.run(t)
 }
 

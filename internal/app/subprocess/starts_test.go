@@ -40,8 +40,8 @@ func TestASearchStartsFewPrograms(t *testing.T) {
 		searchCase
 		most int
 	}{
-		"a job":                       {searchCase{worker: sendsOnce, once: "sent"}, 12},
-		"it reads the clock at first": {searchCase{worker: hasDeadline + sendsOnce, once: "sent"}, 19},
+		"a job":                       {searchCase{worker: sendsOnce, once: "sent"}, 14},
+		"it reads the clock at first": {searchCase{worker: hasDeadline + sendsOnce, once: "sent"}, 22},
 		"a scheduler":                 {searchCase{worker: scheduler, once: `sent \d+`, stop: 8 * time.Second}, 12},
 		"a replay of a service": {
 			searchCase{worker: handler(take + draw + give + answer), requests: []string{post}, once: `ticket \d+`, plan: "0s,0s/1m"}, 6,
