@@ -85,10 +85,12 @@ func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
 
 // addScriptedLocks adds the keys that behave as locks, although a script creates them without a TTL. Queues create
 // such keys too, so the worker that has created the key must delete it: after the same script has failed for another
-// worker, or before a deadline that it has stored.
+// worker, or before a deadline that it has stored. If the key has a time, a rival may remove it first, so it is enough
+// that the worker comes back with its token after the refusal.
 func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 	exists := map[trace.Location]bool{}
 	grants := map[trace.Location]*trace.Event{}
+	contested := map[trace.Location]*trace.Event{}
 	deadlines := map[trace.Location]time.Duration{}
 	refused := map[trace.Location]bool{}
 	for i := range t.Accesses {
@@ -102,6 +104,9 @@ func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 		e, grant := &t.Events[a.Event], grants[key]
 		mayGrant := e.Got(trace.OK|trace.True) || (len(e.Objects) == 1 && a.Time != 0)
 		storesToken := a.Verb.Has(trace.Script) && len(a.Tokens) > 0
+		if holder := contested[key]; holder != nil && returnsWithToken(e, holder) {
+			keys[key] = true
+		}
 		switch {
 		case created && storesToken && mayGrant:
 			grants[key] = e
@@ -115,6 +120,9 @@ func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
 			grants[key] = nil
 		case e.Worker != grant.Worker && e.Got(trace.False) && e.Shape == grant.Shape:
 			refused[key] = true
+			if hasTime := deadlines[key] > grant.At-stampPrecision; hasTime && len(grant.Objects) == 1 {
+				contested[key] = grant
+			}
 		}
 	}
 }
@@ -137,4 +145,10 @@ func mayBeAcquire(t *trace.Trace, access int) bool {
 		findsFree := other.Verb.Has(trace.Read) && !other.Exists() && a.Time != 0
 		return isOwn && isNear && (findsFree || other.PTTL > 0)
 	})
+}
+
+// returnsWithToken reports whether a request is another operation with the token of a grant, as a release is.
+func returnsWithToken(e, grant *trace.Event) bool {
+	isGrantsToken := func(token trace.Hash) bool { return slices.Contains(grant.Tokens, token) }
+	return e.Shape != grant.Shape && slices.ContainsFunc(e.Tokens, isGrantsToken)
 }

@@ -201,8 +201,11 @@ func (l *Learner) role(pattern string) Role {
 // supersedes reports whether a key that is set with a condition is the real lock, and not one that is set without.
 // Beside a marker, a plain SET may be a lock that lacks NX, but a count that keeps nobody out is none.
 func (l *Learner) supersedes(conditional, plain string) bool {
+	locks := l.candidates.Locks
+	if locks[plain].Proven && locks[conditional].Bypassed { // only the plain key keeps rivals from the work
+		return false
+	}
 	if l.roleAlone(conditional) == RoleMarker {
-		locks := l.candidates.Locks
 		return l.usage[plain].counts && locks[conditional].Guard >= locks[plain].Guard
 	}
 	return l.roleAlone(conditional) == RoleLease && l.mayReplace(conditional, plain)
