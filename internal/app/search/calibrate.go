@@ -250,9 +250,10 @@ func (c *calibration) runTogether() (result, error) {
 	return result{}, nil
 }
 
-// meetAtClaims adds the meetings that follow from a claim, which may show only when workers have competed for it.
+// meetAtClaims adds the meetings that follow from a lock that is kept as data. Such a lock may show only when workers
+// have competed for it.
 func (c *calibration) meetAtClaims() (result, error) {
-	if len(c.profile.Claims) == 0 {
+	if !c.profile.HasPassiveLock() {
 		return result{}, nil
 	}
 	for _, p := range c.planner.meetings(c.examine(c.alone)) {

@@ -59,7 +59,11 @@ func (r *retimedPauses) observe(o *outcome) {
 		return
 	}
 	next := paused.Successor(h)
-	if overtaking := (encounter{overtaken: paused.class()}); next != nil && next.From < resume {
+	overtaking := encounter{overtaken: paused.class()}
+	if request, ok := paused.nextRequest(); ok && paused.tendsLock() { // an expired hold shows no release
+		overtaking.overtaken.checksRelease = request.tendsLock() && request.request().Write
+	}
+	if next != nil && next.From < resume {
 		r.isDone[overtaking] = true
 		r.aimLateRequests(paused, resume, next)
 	} else if wait := paused.RivalsPeriod(h); wait > 0 {
@@ -95,13 +99,14 @@ func (r *retimedPauses) add(p retimedPause, change time.Duration) {
 }
 
 // next returns one plan at a time, because its run may have further encounters, or lead to further plans. The late
-// requests come first, because they are few.
+// requests come first, because they are few, and then the pause between a check and a release.
 func (r *retimedPauses) next() (result, error) {
 	r.pending = slices.DeleteFunc(r.pending, func(p retimedPause) bool { return r.isDone[p.encounter] })
 	if len(r.pending) == 0 || r.left == 0 {
 		return result{}, nil
 	}
-	best := 0
+	precedesRelease := func(p retimedPause) bool { return p.overtaken.checksRelease }
+	best := max(slices.IndexFunc(r.pending, precedesRelease), 0)
 	for i, p := range r.pending {
 		if p.late != 0 && (r.pending[best].late == 0 || p.distance <= r.pending[best].distance) {
 			best = i
