@@ -33,7 +33,7 @@ func TestScenarioAnswersAgree(t *testing.T) {
 		{"dismissed suspicion", leaseInScore, "short-work", expectation{result: passed}},
 		{"bug", "release-without-owner-check", "long-work", expectation{failed, "BUG"}},
 		{"limit", "basic", "long-work", expectation{failed, "LIMIT"}},
-		{"never held", neverHeld, "short-work", expectation{result: unknown}},
+		{"never held", neverHeld, "short-work", expectation{failed, "BUG"}},
 		{"unknown", "basic", "unmet-coverage", expectation{result: unknown}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

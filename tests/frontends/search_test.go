@@ -22,7 +22,7 @@ func TestSearchAnswersAgree(t *testing.T) {
 		verifySearches(t, "release-without-owner-check", expectation{failed, "BUG"}, "GOMAXPROCS=1", ownProgram)
 	})
 	t.Run("never held", func(t *testing.T) {
-		verifySearches(t, neverHeld, expectation{result: unknown}, "GOMAXPROCS=1", ownProgram)
+		verifySearches(t, neverHeld, expectation{failed, "BUG"}, "GOMAXPROCS=1", ownProgram)
 	})
 	t.Run("unknown", func(t *testing.T) {
 		verifySearches(t, undeclaredTTL, expectation{result: unknown}, "GOMAXPROCS=1", ownProgram)
