@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
@@ -15,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
 	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
+	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -38,14 +40,21 @@ func (l lockSubject) Execute(ctx context.Context, r engine.Request) (res engine.
 	}
 	res.Run, res.Recorded = kit.Play(ctx, r.Job, Keep{Root: r.Root, Pages: Pages(r.Pages)})
 	// The code of an adapter does not run in this process, nor does a lock on real servers.
-	res.Idle = res.Recorded != nil && res.Recorded.Header.World == string(cluster.Sim) && !infile.IsYAML(r.Job.Lock) &&
-		!slices.ContainsFunc(res.Recorded.Events, func(e history.Event) bool {
-			return e.Op != nil && e.Op.F == history.Acquire && e.Op.Type == history.OK
-		})
+	res.Idle = !infile.IsYAML(r.Job.Lock) && isIdleSimulation(res)
 	if r.Job.Plan != "" && !r.History {
 		res.Run = abridged(res.Run)
 	}
 	return res
+}
+
+// isIdleSimulation reports whether a simulated run has no grant. A run that is not judged may have no history.
+func isIdleSimulation(res engine.Result) bool {
+	if res.Recorded == nil {
+		neverReached := func(c checker.Result) bool { return strings.Contains(c.Reason, simbackend.NeverReached) }
+		return slices.ContainsFunc(res.Run.Checks, neverReached)
+	}
+	isGrant := func(e history.Event) bool { return e.Op != nil && e.Op.F == history.Acquire && e.Op.Type == history.OK }
+	return res.Recorded.Header.World == string(cluster.Sim) && !slices.ContainsFunc(res.Recorded.Events, isGrant)
 }
 
 // abridged drops what a search does not read of a run in which nothing went wrong: encoding and

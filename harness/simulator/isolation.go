@@ -86,7 +86,8 @@ func neverReached(h *history.History) string {
 	if failure == "" {
 		return ""
 	}
-	return fmt.Sprintf("every acquire failed before it used a key: %.300s. %s", strings.TrimSuffix(failure, "."), simbackend.TopologyAdvice(cluster.Topology(h.Header.Topology)))
+	advice := simbackend.TopologyAdvice(cluster.Topology(h.Header.Topology))
+	return fmt.Sprintf("%s: %.300s. %s", simbackend.NeverReached, strings.TrimSuffix(failure, "."), advice)
 }
 
 // skipIfCutShort keeps a partial history from being judged if the whole one would not have been.

@@ -28,3 +28,6 @@ func TopologyAdvice(t cluster.Topology) string {
 		"add topology: sentinel or topology: cluster to the lock file, or set Config.Topology. " +
 		"For a lock on etcd, ZooKeeper or PostgreSQL, add store to the lock file, or set Config.Store and Config.Servers"
 }
+
+// NeverReached begins the reason why a run is not judged if its lock has not got as far as a key.
+const NeverReached = "every acquire failed before it used a key"

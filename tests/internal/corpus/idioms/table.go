@@ -56,7 +56,8 @@ var tests = []known.Entry{
 	{
 		Name: "a script that is loaded once per process",
 		Test: func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: runsScript(loaded.Do)})
+			// A single run always gets the process in which the lock was probed.
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"calm"}, New: runsScript(loaded.Do)})
 		},
 	},
 	{
