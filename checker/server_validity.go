@@ -78,11 +78,11 @@ func validity(f evidence) Result {
 }
 
 // missingDrift describes the validity that an event reported for a key that expires at end.
-func (f evidence) missingDrift(a *facts.Acquisition, told int, end int64) Found {
-	return Found{Kind: NoDrift, Ops: []int{a.DoneIndex, told}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: told},
+func (f evidence) missingDrift(a *facts.Acquisition, reply int, end int64) Found {
+	return Found{Kind: NoDrift, Ops: []int{a.DoneIndex, reply}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: reply},
 		Summary: fmt.Sprintf("%s was told that its lease lasts until %s, and the server keeps its token until %s: "+
 			"the declared drift allowance of %g TTL is missing.",
-			a.Client, f.At(f.UntilAt(told)), f.At(end), f.History.Header.Drift)}
+			a.Client, f.At(f.UntilAt(reply)), f.At(end), f.History.Header.Drift)}
 }
 
 // expiredAtGrant finds a grant whose lease had ended when the acquire returned.

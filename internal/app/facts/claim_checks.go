@@ -8,7 +8,7 @@ import (
 )
 
 // A holder may ask whether a row is still its own, as it does with GET for a key. The row may also have data, so a
-// query counts as such a check only if it tells every holder the same: a constant, or a value of its own claim.
+// query counts as such a check only if it gives every holder the same: a constant, or a value of its own claim.
 //
 //	w1  SET owner = 'a'  SELECT owner -> a                    SELECT owner -> b
 //	w2                                      SET owner = 'b'
@@ -16,7 +16,7 @@ import (
 // ownValue is the answer of a query that returns a value of its sender's claim.
 const ownValue trace.Hash = 0
 
-// answerTo returns what a query tells the worker that has made a claim.
+// answerTo returns the answer of a query to the worker that has made a claim.
 func answerTo(query *trace.Event, claim *change) trace.Hash {
 	isReturned := func(c trace.Column) bool { return c.Changed() && c.New.Hash == query.Reply }
 	if claim.row != nil && slices.ContainsFunc(claim.row.Columns, isReturned) {
