@@ -49,6 +49,7 @@ func (e executor) Execute(ctx context.Context, b copies.Batch) []*trace.Trace {
 func (e executor) job(task copies.Task, p *facts.Profile) store.Job {
 	s := e.search
 	task.Setting.Seed, task.Setting.Deployment, task.Setting.Observe = s.Seed, s.Deployment, s.ComparesRuns()
+	task.Setting.ObserveFunctions = s.Serial
 	sharesServers := len(s.Real) > 0 && !task.Setting.Cloned
 	m := message{Task: task, Profile: p, BuildOptions: e.BuildOptions, Exclusive: sharesServers || len(p.Files) > 0}
 	inline, _ := json.Marshal(m) // a message has only plain fields

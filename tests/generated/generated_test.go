@@ -63,11 +63,11 @@ func (t tester) grader(m mode) *generator.Grader {
 }
 
 // sample yields the results of the first n different programs that have a known answer.
-func sample(g *generator.Grader, specs iter.Seq[program.Spec], n int) iter.Seq[generator.Result] {
+func sample(grade func(program.Spec) generator.Result, specs iter.Seq[program.Spec], n int) iter.Seq[generator.Result] {
 	return func(yield func(generator.Result) bool) {
 		seen := map[program.Spec]bool{}
 		for s := range specs {
-			switch r := g.Grade(s); {
+			switch r := grade(s); {
 			case r.Grade == generator.Unconfirmed:
 				fmt.Println("left out, because the model finds no harm:", s)
 			case !seen[s]:
@@ -99,7 +99,7 @@ func TestFixedPrograms(test *testing.T) {
 	if len(seen) == 0 {
 		t.Errorf("%s has no programs", casesFile)
 	}
-	for r := range sample(quick, generator.Programs(fixedSeed), fixedPrograms) {
+	for r := range sample(quick.Grade, generator.Programs(fixedSeed), fixedPrograms) {
 		check(r)
 	}
 	for _, line := range misses {
@@ -110,7 +110,7 @@ func TestFixedPrograms(test *testing.T) {
 }
 
 // selection returns the programs that the flags ask for.
-func (t tester) selection() iter.Seq[program.Spec] {
+func (t tester) selection(draw func(seed uint64) iter.Seq[program.Spec]) iter.Seq[program.Spec] {
 	if *specFlag != "" {
 		return slices.Values(t.parse(strings.Fields(*specFlag)))
 	}
@@ -119,13 +119,13 @@ func (t tester) selection() iter.Seq[program.Spec] {
 		needs.LongOnly(t, "it draws new programs; name a seed with -seed")
 		seed = uint64(rand.Uint32()) + 1
 	}
-	fmt.Printf("go test -tags integration ./tests/generated -v -timeout 0 -run TestRates -seed %d\n", seed)
+	fmt.Printf("go test -tags integration ./tests/generated -v -timeout 0 -run %s -seed %d\n", t.Name(), seed)
 	pattern, err := regexp.Compile(*matchFlag)
 	must(t.T, err)
 	return func(yield func(program.Spec) bool) {
 		const maxDraws = 1_000_000 // the pattern may match too few programs
 		draws := 0
-		for s := range generator.Programs(seed) {
+		for s := range draw(seed) {
 			draws++
 			if draws > maxDraws || (pattern.MatchString(s.String()) && !yield(s)) {
 				return
@@ -152,7 +152,7 @@ func TestRates(test *testing.T) {
 		return quick.Grade(s).Verdict
 	})
 	var afterQuick, afterFull generator.Results
-	for r := range sample(quick, t.selection(), *programsFlag) {
+	for r := range sample(quick.Grade, t.selection(generator.Programs), *programsFlag) {
 		printIfWrong("quick", quick, r)
 		afterQuick = append(afterQuick, r)
 		afterFull = append(afterFull, full.Grade(r.Spec))

@@ -64,8 +64,8 @@ type tester struct {
 
 // mode has the options that do not follow from the program.
 type mode struct {
-	quick, showLimits bool
-	plan              string
+	quick, first, showLimits bool
+	plan                     string
 }
 
 func newTester(t *testing.T) tester {
@@ -99,7 +99,7 @@ func runTime(s program.Spec) time.Duration {
 func (t tester) testFunctions(s program.Spec, m mode) *judge.Report {
 	subject := functionsOf(s)
 	job := search.Search{
-		Options:  options.Options{For: runTime(s), Quick: m.quick, Limits: m.showLimits},
+		Options:  options.Options{For: runTime(s), Quick: m.quick, Limits: m.showLimits, First: m.first},
 		Commands: len(subject.Requests),
 		Replay: func(p *plan.Plan) string {
 			if p == nil {
@@ -110,6 +110,7 @@ func (t tester) testFunctions(s program.Spec, m mode) *judge.Report {
 	}
 	must(t.T, job.Resolve(options.Go))
 	job.Name, job.Seed = "worker", options.DefaultSeed
+	job.Serial, job.Deployment.Outbound = s.Invariant == program.Serial, s.Effect == program.Call
 	if m.plan != "" {
 		only, err := plan.Parse(m.plan)
 		must(t.T, err)
@@ -126,7 +127,7 @@ func functionsOf(s program.Spec) *runner.App {
 	serversOf := func(env runner.Env) client.Servers {
 		o := env.Options()
 		dial := func() (net.Conn, error) { return o.Dialer(context.Background(), "tcp", o.Addr) }
-		return client.Servers{DialRedis: dial}
+		return client.Servers{DialRedis: dial, Dial: env.Dial}
 	}
 	actor := func(action func(*program.Process, program.Host) error) runner.Func {
 		return func(ctx context.Context, env runner.Env) error {
@@ -137,7 +138,9 @@ func functionsOf(s program.Spec) *runner.App {
 	subject := &runner.App{
 		Setup:  actor((*program.Process).Setup),
 		Worker: actor((*program.Process).Run),
-		Check:  actor((*program.Process).Check),
+	}
+	if s.Invariant == program.Check {
+		subject.Check = actor((*program.Process).Check)
 	}
 	if s.Life == program.Service {
 		subject.Worker = runner.Serve(func(ctx context.Context, env runner.Env) (http.Handler, error) {
@@ -157,8 +160,12 @@ func (t tester) testCommands(s program.Spec, m mode) *judge.Report {
 	must(t.T, os.Symlink(worker, filepath.Join(dir, "worker")))
 	command := func(action string) string { return fmt.Sprint("./worker ", action, " ", s) }
 	args := []string{
-		"test", "--quiet", "--out=", "--format=json", "--setup", command("setup"), "--check", command("check"),
-		fmt.Sprint("--quick=", m.quick), fmt.Sprint("--show-limits=", m.showLimits),
+		"test", "--quiet", "--out=", "--format=json", "--setup", command("setup"),
+		fmt.Sprint("--quick=", m.quick), fmt.Sprint("--show-limits=", m.showLimits), fmt.Sprint("--first=", m.first),
+		fmt.Sprint("--serial=", s.Invariant == program.Serial), fmt.Sprint("--outbound=", s.Effect == program.Call),
+	}
+	if s.Invariant == program.Check {
+		args = append(args, "--check", command("check"))
 	}
 	if m.plan != "" {
 		args = append(args, "--plan", m.plan)

@@ -185,6 +185,8 @@ func situationOf(f *facts.Facts) situation {
 		return probed
 	case f.Unchecked:
 		return unchecked
+	case !f.IsDamaged() && f.OnlyCompared:
+		return notBroken
 	case !f.IsDamaged():
 		return intact
 	}

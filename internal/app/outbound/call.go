@@ -67,6 +67,15 @@ func (c *Call) Line() string {
 	return oneLine(c.Method + " " + c.Target + " " + kept)
 }
 
+// SplitLine splits a [Call.Line] into what the call does and what it carries. The subject of a mail is what it does.
+func SplitLine(line string) (action, content string) {
+	words := strings.SplitN(line, " ", 3)
+	if len(words) < 3 || words[0] == mailMethod {
+		return line, ""
+	}
+	return words[0] + " " + words[1], words[2]
+}
+
 // digest returns the hash of some texts with line breaks between them, without a copy of a whole text.
 func digest(texts ...string) [sha256.Size]byte {
 	hash := sha256.New()

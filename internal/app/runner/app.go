@@ -159,8 +159,9 @@ type Setting struct {
 	FastForward *idle.Rules `json:",omitempty"`
 	// Fingerprinted asks for [trace.Copies.Fingerprint].
 	Fingerprinted bool
-	// Observe asks for [trace.State].
-	Observe bool `json:",omitempty"`
+	// Observe asks for [trace.State]. Go functions may keep their results in variables, so they also need
+	// ObserveFunctions.
+	Observe, ObserveFunctions bool `json:",omitempty"`
 	// Compared is true for the runs of a comparison. A fresh start then lays out its memory as a copy does.
 	Compared bool `json:",omitempty"`
 	// Calibration is what runs without faults have shown. An application with [App.Requests] is a

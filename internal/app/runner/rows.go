@@ -165,11 +165,11 @@ func (c *Client) decodeRow(row *wire.Row) trace.Row {
 	redact := c.run.decoder.redact
 	var key strings.Builder
 	for _, value := range row.Key {
-		key.WriteString(value.Text + "\x00")
+		key.WriteString(row.Schema + value.Text + "\x00")
 	}
 	decoded := trace.Row{
 		RowID: trace.RowID{Table: trace.Escape(row.Table), Key: trace.HashOf(c.normalizeLocked(key.String()))},
-		Shown: c.normalizeLocked(row.Shown.Render(redact)), Change: row.Change,
+		Shown: c.normalizeLocked(row.Shown.Render(redact)), Change: row.Change, Schema: redact(row.Schema),
 	}
 	decodeValue := func(v wire.Value) trace.Value {
 		shown := v.Shown
@@ -182,8 +182,11 @@ func (c *Client) decodeRow(row *wire.Row) trace.Row {
 		return trace.Value{Hash: trace.HashOf(text), Time: v.Time, Shown: shown}
 	}
 	for _, column := range row.Columns {
-		decoded.Columns = append(decoded.Columns,
-			trace.Column{Name: column.Name, Old: decodeValue(column.Old), New: decodeValue(column.New)})
+		next := trace.Column{Name: column.Name, Old: decodeValue(column.Old), New: decodeValue(column.New)}
+		if c.Observe {
+			next.Text = c.run.abridge(c.normalizeLocked(strings.TrimPrefix(column.New.Text, "=")))
+		}
+		decoded.Columns = append(decoded.Columns, next)
 	}
 	return decoded
 }

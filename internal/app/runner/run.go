@@ -105,6 +105,8 @@ type run struct {
 	down *string
 	// stubbedPorts are the ports of this machine for which the provider has answered.
 	stubbedPorts []int
+	// documentBytes is the length of the long documents that the trace has.
+	documentBytes int
 	// failedDials counts the connections that a known server has not accepted.
 	failedDials int
 	// deadlines has the time at which each key expires.
@@ -119,7 +121,11 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 		return r.finish()
 	}
 	a.prepare(p, &s)
-	_ = globalrand.Seed(s.Seed) // the front ends warn if this has no effect
+	seed := s.Seed
+	if s.Reseeded && r.InProcess { // Go functions draw from the source of this process
+		seed++
+	}
+	_ = globalrand.Seed(seed) // the front ends warn if this has no effect
 	err := r.finishRealServers(r.execute())
 	if r.needsFreshWorkers.Load() {
 		s.Uncopied.Workers = true
@@ -324,7 +330,8 @@ func (r *run) runActors() error {
 	if r.Calm || r.setting.Fingerprinted {
 		r.data = r.hashDir()
 	}
-	if r.setting.Observe && !r.InProcess && !r.isUnknown() {
+	isObservable := !r.InProcess || r.setting.ObserveFunctions
+	if r.setting.Observe && isObservable && !r.isUnknown() {
 		r.recordState()
 	}
 	err := r.checkInvariant()

@@ -2,7 +2,9 @@ package runner
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -15,12 +17,15 @@ import (
 	"unicode/utf8"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 const (
 	// maxItemText is the length above which an item has only a hash of its value.
 	maxItemText = 2048
+	// maxDocuments is the total length of the longer JSON documents that a run keeps all the same.
+	maxDocuments = 1 << 20
 	// maxStateFile is the size of the largest file that is read.
 	maxStateFile = 4 << 20
 )
@@ -41,8 +46,8 @@ func (r *run) recordState() {
 	defer r.mu.Unlock()
 	for _, l := range lines {
 		if l.isCall {
-			text := s.client.normalizeLocked(l.text)
-			call := trace.Item{Kind: trace.CallItem, Text: text, Shown: r.Events[l.event].Shown, Event: l.event}
+			call := trace.Item{Kind: trace.CallItem, Shown: r.Events[l.event].Shown, Event: l.event}
+			call.Text, call.Content = outbound.SplitLine(s.client.normalizeLocked(l.text))
 			s.Items = append(s.Items, call)
 		}
 	}
@@ -57,23 +62,35 @@ func (r *run) recordState() {
 	}
 }
 
-// add adds a part of an object's contents.
-func (s *stateReader) add(kind trace.ItemKind, object, name, content string, expires bool) {
+// abridge replaces a value with its hash if it is long or no text. The caller holds the mutex.
+func (r *run) abridge(value string) string {
+	switch {
+	case !utf8.ValidString(value):
+	case len(value) <= maxItemText:
+		return value
+	case r.documentBytes+len(value) <= maxDocuments && json.Valid([]byte(value)):
+		r.documentBytes += len(value)
+		return value
+	}
+	sum := sha256.Sum256([]byte(value))
+	return fmt.Sprintf("<%x>", sum[:8])
+}
+
+// add completes an item that has a part of an object's contents, and adds it.
+func (s *stateReader) add(it trace.Item) {
 	const maxShown = 100
 	if len(s.Items) > trace.MaxItems {
 		return
 	}
-	if len(content) > maxItemText || !utf8.ValidString(content) {
-		sum := sha256.Sum256([]byte(content))
-		content = fmt.Sprintf("<%x>", sum[:8])
-	}
-	redact := s.client.run.app.redact
-	name, content = s.client.normalize(strings.ToValidUTF8(name, "?")), s.client.normalize(content)
-	text := strings.TrimSuffix(name+" = "+content, " = ")
-	s.Items = append(s.Items, trace.Item{
-		Kind: kind, Object: trace.Escape(object), Text: text, Expires: expires,
-		Name: redact(name), Shown: format.Shorten(redact(text), maxShown),
-	})
+	c, r := s.client, s.client.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	it.Text = c.normalizeLocked(strings.ToValidUTF8(cmp.Or(it.Text, it.Object), "?"))
+	it.Object, it.Name = trace.Escape(it.Object), r.app.redact(it.Text)
+	it.Field, it.Content = c.normalizeLocked(r.abridge(it.Field)), c.normalizeLocked(r.abridge(it.Content))
+	parts := slices.DeleteFunc([]string{it.Text, it.Field, it.Content}, func(part string) bool { return part == "" })
+	it.Shown = format.Shorten(r.app.redact(strings.Join(parts, " = ")), maxShown)
+	s.Items = append(s.Items, it)
 }
 
 // keyHeader begins the description of a key in one database. Its groups are the type, and whether the key expires.
@@ -93,20 +110,39 @@ func (s *stateReader) readKeys() {
 
 // addKey adds a key's value, or each of its elements.
 func (s *stateReader) addKey(key, keyType, body string, expires bool) {
-	linesPerElement := 1
+	it := trace.Item{Kind: trace.KeyItem, Object: key, Content: body, Expires: expires}
 	switch keyType {
 	case "string":
-		s.add(trace.KeyItem, key, key, body, expires)
-		return
+		s.add(it)
 	case "stream":
 		s.Unread = append(s.Unread, trace.Escape(key))
-		return
 	case "hash", "zset":
-		linesPerElement = 2
+		for pair := range slices.Chunk(splitElements(body), 2) {
+			it.Field, it.Content, it.IsElement = pair[0], pair[len(pair)-1], keyType == "zset"
+			s.add(it)
+		}
+	default:
+		for _, element := range splitElements(body) {
+			it.Content, it.IsElement = element, true
+			s.add(it)
+		}
 	}
-	for element := range slices.Chunk(strings.Split(body, "\n")[1:], linesPerElement) {
-		s.add(trace.KeyItem, key, key, strings.Join(element, " = "), expires)
+}
+
+// splitElements returns the elements of a collection. Each has a line of its own, unless it is an indented document.
+func splitElements(body string) (elements []string) {
+	for body != "" {
+		body = body[1:]
+		element, _, _ := strings.Cut(body, "\n")
+		var document json.RawMessage
+		isOpening := element == "{" || element == "["
+		if isOpening && json.NewDecoder(strings.NewReader(body)).Decode(&document) == nil {
+			element = string(document)
+		}
+		elements = append(elements, element)
+		body = body[len(element):]
 	}
+	return elements
 }
 
 // sqliteSidecar matches the files that SQLite keeps beside a database.
@@ -139,13 +175,18 @@ func (s *stateReader) readFile(path string) bool {
 	case bytes.HasPrefix(content, []byte("SQLite format 3\x00")):
 		return s.readSQLite(path)
 	case !utf8.Valid(content):
-		s.add(trace.FileItem, name, name, string(content), false)
+		s.add(trace.Item{Kind: trace.FileItem, Object: name, Content: string(content)})
 		return true
 	}
-	s.add(trace.FileItem, name, name, "", false)
+	var document bytes.Buffer
+	hasSeveralLines := bytes.Contains(bytes.TrimSpace(content), []byte("\n"))
+	if hasSeveralLines && json.Compact(&document, content) == nil {
+		content = document.Bytes()
+	}
+	s.add(trace.Item{Kind: trace.FileItem, Object: name})
 	for line := range strings.Lines(string(content)) {
 		if line = strings.TrimSpace(line); line != "" {
-			s.add(trace.FileItem, name, name, line, false)
+			s.add(trace.Item{Kind: trace.FileItem, Object: name, Content: line, IsElement: true})
 		}
 	}
 	return true
@@ -156,10 +197,11 @@ var sqliteRow = regexp.MustCompile(`(?m)^INSERT INTO "?([^\s"]+)"? VALUES(\(.*\)
 // readSQLite needs the command sqlite3, because the small build has no such library. A dump does not name the columns,
 // so nothing shows which values are secrets, and none is shown.
 func (s *stateReader) readSQLite(path string) bool {
+	file := filepath.Base(path)
 	dump, err := exec.Command("sqlite3", "-batch", "-init", os.DevNull, path, ".dump").Output()
 	for _, m := range sqliteRow.FindAllStringSubmatch(string(dump), trace.MaxItems+1) {
 		if table := m[1]; !strings.HasPrefix(table, "sqlite_") {
-			s.add(trace.RowItem, filepath.Base(path), table, m[2], false)
+			s.add(trace.Item{Kind: trace.RowItem, Object: file, Text: table, Content: m[2], IsElement: true})
 			added := &s.Items[len(s.Items)-1]
 			added.Shown = added.Name
 		}

@@ -76,7 +76,7 @@ type calibration struct {
 
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
-		c.reportIdlePrograms, c.runFirst, c.requireState, c.runAlone, c.learnRhythm, c.excludeUncheckedLeases,
+		c.reportIdlePrograms, c.runFirst, c.runAlone, c.learnRhythm, c.excludeUncheckedLeases,
 		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
 		c.excludeUncheckedLeases, // a claim may show only when workers have competed for it
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,

@@ -18,6 +18,7 @@ type confirmer struct {
 func (c *confirmer) consider(o *outcome) (err error) {
 	c.notePossibleLocks(o)
 	if o.diagnosis == nil {
+		c.noteUndecided(o)
 		return nil
 	}
 	if o.isLimit() || !c.found.covers(o.finding().Entry()) { // each run that a limit excuses may hide a bug
@@ -108,6 +109,7 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 		return nil, nil, err
 	}
 	c.notePossibleLocks(o)
+	c.noteUndecided(o)
 	isTested := tested != nil && tested.Experiment.IsZero() && o.cause() == tested.Cause()
 	if !isTested || o.diagnosis.Experiment.Reverses() {
 		if o, err = c.test(o, j); err != nil {

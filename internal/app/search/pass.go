@@ -87,7 +87,7 @@ func (c *calibration) weighWork() (r result, _ error) {
 		r.doubt = because(BlindCheck)
 	case alone.Unchecked && c.Workers > 1 && !hasKnownLock:
 		r.doubt = because(IgnoredLock)
-	case alone.Unchecked:
+	case alone.Unchecked && !c.Serial:
 		r.omit(NoInvariant)
 	}
 	if slices.ContainsFunc(runs, c.mayHaveUntimedLease) {

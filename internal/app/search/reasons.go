@@ -51,6 +51,8 @@ const (
 
 	MissingStub     judge.Reason = "missing-stub"
 	UncomparedData  judge.Reason = "uncompared-data"
+	UnlimitedWork   judge.Reason = "unlimited-work"
+	UndecidedRun    judge.Reason = "undecided-run"
 	NothingCompared judge.Reason = "nothing-compared"
 )
 
@@ -196,7 +198,10 @@ var wording = map[judge.Reason]string{
 	MissingStub: "the program fails without any fault%[2]s. Before that, %[1]s got the default answer, 200 and {}. " +
 		"If the program reads that answer, save the right one in a file for --stubs, as in: %[3]s",
 	UncomparedData: "--serial cannot read what the workers write to %s. Keep files in $HOLDFAST_DIR, " +
-		"%s, exempt that data with --serial-ignore, or state a --check",
+		"%sexempt that data with --serial-ignore, or state a --check",
+	UnlimitedWork: "--serial cannot recognize a duplicate of %s, because one worker at a time repeats that too. " +
+		"State what must hold with --once or --check, or exempt it with --serial-ignore",
+	UndecidedRun: "--serial cannot judge a run: %s. A --check can judge it. The run is %s",
 	NothingCompared: "--serial has nothing to compare: runs of one worker at a time put no limit on anything that " +
 		"a worker stores, calls or prints under its lock. If the effect is a call or a mail, add --outbound",
 	DefaultAnswers: "what the program does with the real answer to %s: it got 200 and {}. --stubs sets another",

@@ -14,7 +14,8 @@ import (
 )
 
 // In these text cases, the heading of a program's run has the order of its workers, as in "-- 2 1", or is
-// "-- varied". A line such as "leaves stock = 4" states a key at the end of a run.
+// "-- varied". A line such as "leaves stock = 4" states a key at the end of a run, and "leaves log has done" an
+// element of a list. The lines that begin with "sends" have the bodies of the run's calls.
 func TestCases(t *testing.T) {
 	textcase.Walk(t, "testdata", func(*testing.T) func(*datadriven.TestData) ([]string, error) {
 		return new(cases).answer
@@ -26,34 +27,52 @@ type cases struct {
 	model   *serial.Model
 }
 
-var leftKey = regexp.MustCompile(`(?m)^leaves ((\S+) = .*)\n?`)
+var leftKey = regexp.MustCompile(`(?m)^leaves ((\S+) (=|has) (.*))\n?`)
 
-func stateIn(text string) trace.State {
-	state := trace.State{Observed: true}
+var callBody = regexp.MustCompile(`(?m)^sends (.*)\n?`)
+
+func withoutState(text string) string {
+	return callBody.ReplaceAllString(leftKey.ReplaceAllString(text, ""), "")
+}
+
+func addState(t *trace.Trace, text string) {
+	t.Observed = true
 	for _, m := range leftKey.FindAllStringSubmatch(text, -1) {
-		item := trace.Item{Kind: trace.KeyItem, Object: m[2], Name: m[2], Text: m[1], Shown: m[1]}
-		state.Items = append(state.Items, item)
+		t.Items = append(t.Items, trace.Item{
+			Kind: trace.KeyItem, Object: m[2], Name: m[2], Text: m[2], Content: m[4], Shown: m[1],
+			IsElement: m[3] == "has",
+		})
 	}
-	return state
+	bodies := callBody.FindAllStringSubmatch(text, -1)
+	for i, e := range t.Events {
+		if e.Kind.IsCall() && len(bodies) > 0 {
+			call := trace.Item{Kind: trace.CallItem, Text: e.Shown, Content: bodies[0][1], Shown: e.Shown, Event: i}
+			t.Items = append(t.Items, call)
+			bodies = bodies[1:]
+		}
+	}
 }
 
 func (c *cases) answer(d *datadriven.TestData) ([]string, error) {
 	if d.Cmd == "program" {
 		return c.learn(d)
 	}
-	t, err := c.program.ReadRun(leftKey.ReplaceAllString(d.Input, ""))
+	t, err := c.program.ReadRun(withoutState(d.Input))
 	if err != nil {
 		return nil, err
 	}
-	t.State = stateIn(d.Input)
-	if judged := c.model.Judge(t, d.HasArg("required")); judged.IsBroken() {
+	addState(t, d.Input)
+	switch judged := c.model.Judge(t, d.HasArg("required")); {
+	case judged.IsBroken():
 		return []string{judged.Broken}, nil
+	case judged.Undecided != "":
+		return []string{"undecided: " + judged.Undecided}, nil
 	}
 	return []string{"a serial run explains it"}, nil
 }
 
 func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
-	if c.program, err = textcase.ReadProgram(leftKey.ReplaceAllString(d.Input, "")); err != nil {
+	if c.program, err = textcase.ReadProgram(withoutState(d.Input)); err != nil {
 		return nil, err
 	}
 	var e serial.Evidence
@@ -63,9 +82,9 @@ func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
 	}
 	sections := strings.Split("\n"+d.Input, "\n-- ")[1:]
 	for i, run := range c.program.Runs {
-		run.State = stateIn(sections[i])
+		addState(run.Trace, sections[i])
 		if run.Name == "varied" {
-			e.Varied = run.Trace
+			e.Varied = serial.Repetition{First: e.Runs[0].Trace, Second: run.Trace}
 			continue
 		}
 		var order []int
@@ -75,9 +94,10 @@ func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
 		}
 		e.Runs = append(e.Runs, serial.Run{Trace: run.Trace, Order: order, Length: run.Stop})
 	}
-	if e.Varied == nil {
-		e.Varied = e.Runs[0].Trace
-	}
 	c.model = serial.NewModel(e)
-	return []string{"compares: " + strings.Join(c.model.Compared(), ", ")}, nil
+	lines := []string{"compares: " + strings.Join(c.model.Compared(), ", ")}
+	for _, name := range c.model.Unlimited() {
+		lines = append(lines, "has no limit for: "+name)
+	}
+	return lines, nil
 }

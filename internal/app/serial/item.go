@@ -5,9 +5,10 @@
 //	a surplus        w1  reads 0, writes 10, mails    w2  reads 10, writes 20, mails
 //	a lost update    w1  reads 0, writes 10, mails    w2  reads 0, writes 10
 //
-// A run's result is a list of items: calls, rows, keys, files, statuses and lines. The shape of an item is its text
-// without the values, which may differ between two pieces of the same kind of work. Only the work that a lock is meant
-// to protect is compared, because counters, caches and logs rightly differ.
+// A run's result is a list of items: calls, rows, keys, files, statuses and lines. Each has a subject, such as a key or
+// the method and the URL of a call, and fields. The shape of an item leaves out its values, which may differ between
+// two pieces of the same kind of work. A run with another date and other random numbers shows which values are
+// accidents. Statistics and logs rightly differ, so work.go selects what is compared.
 package serial
 
 import (
@@ -15,6 +16,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -30,7 +32,7 @@ const (
 var (
 	// anyValue matches the values in a text.
 	anyValue = regexp.MustCompile(randomPattern + `|` + timePattern + `|` + numberPattern + `|` + tokenPattern)
-	// opaqueValue matches a value that identifies nothing, unless two different runs agree on it.
+	// opaqueValue matches a value that is taken for an accident if no repeated run has shown its field.
 	opaqueValue = regexp.MustCompile(
 		`^(?:` + randomPattern + `|` + timePattern + `|1[78]\d{8}[\d.]*|` + tokenPattern + `)$`)
 	// preciseTime matches a time that is too fine to name a period of a schedule.
@@ -40,50 +42,119 @@ var (
 // item is one piece of a run's result.
 type item struct {
 	trace.Item
-	// shape is unique across kinds. object is the shape of the key, the file or the table, or "".
-	shape, object string
-	values        []value
+	// group is the shape of the subject and of the place in its document, and is unique across kinds. wording is the
+	// shape of the fields. shape is equal for the items that are counted together.
+	group, wording, shape string
+	// object is the shape of the key, the file or the table, or "".
+	object string
+	// table is a row's table without its schema, in lower case.
+	table  string
+	fields []field
+	values []value
 }
 
-// value is a variable part of an item. Its name is its column, or its position in the text.
-type value struct{ name, text string }
+// value is a variable part of an item.
+type value struct {
+	// name is the value's field or column with its position there. It is only a position for a part of the subject.
+	name, text string
+	// isWhole is true if the value is all that its field has.
+	isWhole bool
+}
 
 // isData reports whether the item is stored. Any other item has an event.
 func (it *item) isData() bool { return it.object != "" }
 
 func shapeOf(text string) string { return anyValue.ReplaceAllLiteralString(text, "#") }
 
-func newItem(raw trace.Item) item {
-	it := item{Item: raw, shape: fmt.Sprint(raw.Kind, " ", shapeOf(raw.Text)), object: shapeOf(raw.Object)}
+// objectScope is the scope of the masks for the names of keys, files and tables.
+const objectScope = "object"
+
+// scopeOf returns the scope of the masks for an item's subject. The scope for its fields is its group.
+func scopeOf(raw trace.Item) string {
+	if raw.Object != "" {
+		return objectScope
+	}
+	return string(raw.Kind)
+}
+
+func (m masks) objectOf(name string) string { return shapeOf(m.apply(objectScope, name)) }
+
+// newItem returns an item without fields.
+func (m masks) newItem(raw trace.Item, place string) item {
+	subject := m.apply(scopeOf(raw), raw.Text)
+	it := item{Item: raw, group: fmt.Sprint(raw.Kind, " ", shapeOf(subject), " ", shapeOf(place))}
+	if raw.Object != "" {
+		it.object = m.objectOf(raw.Object)
+	}
 	if raw.Kind == trace.StatusItem {
-		it.shape = fmt.Sprint(raw.Kind, " ", raw.Text)
-		return it
+		it.group += raw.Text
 	}
-	for i, text := range anyValue.FindAllString(raw.Text, -1) {
-		it.values = append(it.values, value{strconv.Itoa(i), text})
-	}
+	it.shape = it.group
+	it.addValues("", subject, "")
 	return it
+}
+
+func (it *item) addValues(name, text, whole string) {
+	for i, part := range anyValue.FindAllString(text, -1) {
+		it.values = append(it.values, value{name + strconv.Itoa(i), part, part == whole})
+	}
+}
+
+func (m masks) addFields(it *item, fields []field) {
+	var shapes []string
+	for _, f := range fields {
+		text := m.apply(it.group, f.String())
+		shapes = append(shapes, shapeOf(text))
+		it.addValues(shapes[len(shapes)-1], text, f.text)
+	}
+	slices.Sort(shapes) // the names may be random
+	it.fields = append(it.fields, fields...)
+	it.wording += strings.Join(shapes, "\n")
+}
+
+// itemsOf returns an item for a document and for each element of its arrays. A call is one item, whatever it carries.
+func (m masks) itemsOf(raw trace.Item) []item {
+	records := parse(raw.Field, raw.Content)
+	if raw.Object != "" {
+		return m.itemsOfRecords(raw, records)
+	}
+	it := m.newItem(raw, "")
+	for _, r := range records {
+		m.addFields(&it, r.fields)
+	}
+	return []item{it}
+}
+
+func (m masks) itemsOfRecords(raw trace.Item, records []record) (items []item) {
+	for _, r := range records {
+		it := m.newItem(raw, strings.TrimPrefix(r.path, raw.Field))
+		m.addFields(&it, r.fields)
+		it.shape += it.wording
+		it.IsElement = raw.IsElement || r.path != ""
+		items = append(items, it)
+	}
+	return items
 }
 
 // result is a run with its items and its writes.
 type result struct {
 	*facts.Facts
-	// items has the items by their shape.
+	// all has the items in their order, and items has them by their shape.
+	all    []item
 	items  map[string][]item
 	writes []write
 }
 
-// resultOf leaves out the items that any of the patterns matches.
-func resultOf(f *facts.Facts, ignored []*regexp.Regexp) result {
-	r := result{Facts: f, items: map[string][]item{}, writes: writesOf(f)}
-	all := rowsOf(f)
+// resultOf leaves out the items that the user has exempted.
+func (m *Model) resultOf(t *trace.Trace) result {
+	f := facts.Examine(t, m.profile)
+	r := result{Facts: f, all: m.masks.rowsOf(f), items: map[string][]item{}, writes: m.masks.writesOf(f)}
 	for _, raw := range slices.Concat(f.Items, itemsOfEvents(f)) {
-		all = append(all, newItem(raw))
+		r.all = append(r.all, m.masks.itemsOf(raw)...)
 	}
-	for _, it := range all {
-		if !matchesAny(ignored, it.Name, it.Shown) {
-			r.items[it.shape] = append(r.items[it.shape], it)
-		}
+	r.all = slices.DeleteFunc(r.all, func(it item) bool { return matchesAny(m.ignored, it.Name, it.Shown, it.table) })
+	for _, it := range r.all {
+		r.items[it.shape] = append(r.items[it.shape], it)
 	}
 	return r
 }
@@ -119,26 +190,4 @@ func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
 		items = append(items, it)
 	}
 	return items
-}
-
-// column returns the texts of the values with a name, sorted.
-func column(items []item, name string) (texts []string) {
-	for _, it := range items {
-		if i := slices.IndexFunc(it.values, func(v value) bool { return v.name == name }); i >= 0 {
-			texts = append(texts, it.values[i].text)
-		}
-	}
-	slices.Sort(texts)
-	return texts
-}
-
-// columnNames returns the names of the values of some items, sorted.
-func columnNames(items []item) (names []string) {
-	for _, it := range items {
-		for _, v := range it.values {
-			names = append(names, v.name)
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
 }

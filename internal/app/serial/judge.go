@@ -19,25 +19,31 @@ type difference struct {
 	items   []item
 	// once is a value of --once that forbids the difference, or "".
 	once string
+	// isUndecided is true if the difference may be harmless.
+	isUndecided bool
 }
 
 // Judge returns a run as it would be under a check that reads what the model compares, and that fails if no serial run
 // explains the result. isRequired is true if the user has asked for that check, and only changes its advice.
 func (m *Model) Judge(t *trace.Trace, isRequired bool) *trace.Trace {
 	judged := *t
-	judged.Unchecked = false
+	judged.Unchecked, judged.OnlyCompared = false, t.Unchecked && isRequired
 	switch {
 	case t.Probed || t.Unknown != "" || t.Error != "":
 		return &judged
 	case !t.Observed:
-		judged.Unknown = TooLarge
+		judged.Undecided = TooLarge
 		return &judged
 	}
 	r := m.resultOf(t)
 	judged.Events, judged.Unreported = slices.Clone(t.Events), nil
 	m.markChecked(&judged, r)
-	if d := m.compare(r); d != nil && !t.IsBroken() {
-		judged.Broken = d.message + "\n" + d.advice(isRequired)
+	switch d := m.compare(r); {
+	case d == nil, t.IsBroken():
+	case d.isUndecided:
+		judged.Undecided = d.message + ". " + m.advise(d, true)
+	default:
+		judged.Broken = d.message + "\n" + m.advise(d, isRequired)
 		judged.Message = trace.Message{Content: trace.HashOf(d.message), Shape: trace.HashOf(shapeOf(d.message))}
 		markDuplicates(&judged, d.items)
 	}
@@ -45,8 +51,8 @@ func (m *Model) Judge(t *trace.Trace, isRequired bool) *trace.Trace {
 }
 
 func (m *Model) compare(r result) *difference {
-	peers := m.peersOf(r.Facts)
-	if len(peers) == 0 || r.Workers == 0 {
+	peers := m.peersOf(r)
+	if r.Workers == 0 || m.hasNewExpiry(r) {
 		return nil
 	}
 	if d := m.surplus(r, peers); d != nil {
@@ -56,23 +62,34 @@ func (m *Model) compare(r result) *difference {
 }
 
 // peersOf returns the serial runs that may explain a run. A worker that is turned away equals one that never came,
-// so those are the runs with at most as many workers. A spread run explains what follows from the passing of time:
+// so those are the runs with at most as many arrivals. A spread run explains what follows from the passing of time:
 // in a program with markers, only once a marker has expired.
-func (m *Model) peersOf(f *facts.Facts) (peers []reference) {
-	expired := expiredMarkers(f)
+func (m *Model) peersOf(run result) (peers []reference) {
 	usesMarkers := slices.ContainsFunc(m.runs, func(r reference) bool { return len(expiredMarkers(r.Facts)) > 0 })
-	mayBeSpread := f.Workers > 1 && (len(expired) > 0 || !usesMarkers)
+	mayBeSpread := run.Workers > 1 && (len(expiredMarkers(run.Facts)) > 0 || !usesMarkers)
+	arrivals := max(run.arrivals(), 1)
 	for _, r := range m.runs {
-		if m.loops || (!r.isSpread && len(r.order) <= f.Workers) || (r.isSpread && mayBeSpread) {
+		if !m.hasArrivals() || (!r.isSpread && len(r.order) <= arrivals) || (r.isSpread && mayBeSpread) {
 			peers = append(peers, r)
 		}
+	}
+	return peers
+}
+
+// hasNewExpiry reports whether a marker has expired in a run of a program that loops, and in no serial run. Nothing
+// shows which work that permits.
+func (m *Model) hasNewExpiry(run result) bool {
+	expired := expiredMarkers(run.Facts)
+	for _, r := range m.runs {
 		known := expiredMarkers(r.Facts)
 		maps.DeleteFunc(expired, func(pattern string, _ bool) bool { return known[pattern] })
 	}
-	if m.loops && len(expired) > 0 { // no serial run shows what that expiry permits
-		return nil
+	// A key that nobody asks for, such as a heartbeat, permits nothing.
+	isConsulted := func(a trace.Access) bool {
+		isUsers := a.ByWorker() && !isBrokers(run.Facts, a.Event)
+		return expired[a.Key.Pattern] && isUsers && (a.Exclusive || !a.Verb.Has(trace.Set|trace.Expire))
 	}
-	return peers
+	return m.loops && slices.ContainsFunc(run.Accesses, isConsulted)
 }
 
 // expiredMarkers returns the patterns of the keys that have expired, and that nobody would have released.
@@ -91,7 +108,7 @@ func (m *Model) markChecked(t *trace.Trace, r result) {
 	objects := map[string]bool{}
 	for shape, example := range m.work {
 		switch {
-		case !m.isCompared(shape):
+		case example.guard == unguarded, len(m.measuresOf(shape)) == 0:
 		case example.isData():
 			objects[example.object] = true
 		default:
@@ -100,10 +117,21 @@ func (m *Model) markChecked(t *trace.Trace, r result) {
 			}
 		}
 	}
-	if len(objects) == 0 {
-		return
+	for object := range m.objects {
+		objects[object] = objects[object] || m.isInspected(object)
 	}
-	isCompared := func(name string) bool { return objects[shapeOf(name)] }
+	for _, w := range slices.Concat(r.writes, m.runs[0].writes) { // requests name a table in another way
+		if objects[w.object] {
+			objects[m.masks.objectOf(w.target)] = true
+		}
+	}
+	verdicts := map[string]bool{}
+	isCompared := func(name string) bool {
+		if _, isKnown := verdicts[name]; !isKnown {
+			verdicts[name] = objects[m.masks.objectOf(name)]
+		}
+		return verdicts[name]
+	}
 	for _, a := range t.Accesses {
 		if a.ByWorker() && isCompared(a.Key.Name) {
 			t.Events[a.Event].Checked = true

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,26 +13,77 @@ import (
 // comparesContents reports whether the serial runs show every state that a given set of writes may leave.
 func (m *Model) comparesContents() bool { return !m.loops && !m.isPartial }
 
-// lostUpdate finds an object whose contents differ from those in every peer which has made the same writes to it.
-// Without counting the writes, a lost update would equal the serial run of fewer workers.
-func (m *Model) lostUpdate(r result, peers []reference) *difference {
-	if !m.comparesContents() || m.mayBePartial(r) {
-		return nil
-	}
+// lostUpdate finds an object with wrong contents. Failing that, it returns one whose contents may be wrong, or nil.
+func (m *Model) lostUpdate(r result, peers []reference) (doubt *difference) {
+	isExact := m.comparesContents() && !m.mayBePartial(r)
 	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
-		like, isSurplus := withSameWrites(r, peers, object)
-		contents := m.contents(r, object, isSurplus)
-		explains := func(peer reference) bool {
-			return peer.loses(object) || slices.Equal(m.contents(peer.result, object, isSurplus), contents)
-		}
-		if len(like) == 0 || r.loses(object) || slices.ContainsFunc(like, explains) {
+		if m.loses(r, object) {
 			continue
 		}
-		got, want := r.itemsOf(object), like[0].itemsOf(object)
-		writes := text.Count(len(sitesOf(r.writes, object)), "write")
-		return &difference{message: describeContents(writes, got, want), items: slices.Concat(got, want)}
+		d := m.compareContents(r, peers, object, isExact)
+		if d != nil && !d.isUndecided {
+			return d
+		}
+		doubt = cmp.Or(doubt, d)
 	}
-	return nil
+	return doubt
+}
+
+// compareContents compares an object with the peers that have made the same writes to it. Without counting the writes,
+// a lost update would equal the serial run of fewer workers. Unless isExact is true, other contents may have a harmless
+// reason, such as the order of jobs. The run must then also show an overwrite, or a write too many.
+func (m *Model) compareContents(r result, peers []reference, object string, isExact bool) *difference {
+	got, guard := r.itemsOf(object), m.objects[object].guard
+	like, isSurplus := withSameWrites(r, peers, object)
+	isUnlimited := guard == unguarded || !r.keeps(guard) || m.recurring[object]
+	if isSurplus && (isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))) {
+		like = nil
+	}
+	withConstants := isSurplus || !m.hasArrivals() // each serial run of a consumer may do all the work
+	contents := m.contents(got, withConstants)
+	differs := len(like) > 0 && !slices.ContainsFunc(like, func(peer reference) bool {
+		return m.loses(peer.result, object) || slices.Equal(m.contents(peer.itemsOf(object), withConstants), contents)
+	})
+	if differs && isExact && guard == protected {
+		return r.wrongContents(object, like[0])
+	}
+	isCache := slices.ContainsFunc(got, func(it item) bool { return it.Expires })
+	if len(got) == 0 || (isCache && guard != protected) {
+		return nil
+	}
+	stale := r.findOverwrite(object)
+	switch {
+	case differs && stale != nil && !isSurplus && !m.isPartial:
+		return r.wrongContents(object, like[0])
+	case differs && isSurplus && !isCache:
+		if d := m.repeatedUpdate(r, object, like[0]); d != nil {
+			return d
+		}
+	}
+	if stale == nil {
+		return nil
+	}
+	if d, isKnown := m.compareTrend(r, object); isKnown {
+		return d
+	}
+	isVerified := len(like) > 0 && !differs && m.accumulates(object)
+	mayHideLoss := m.accumulates(object) || (guard == protected && m.hasAccidents(got))
+	if isVerified || !mayHideLoss || isCache || stale.first.site != stale.second.site {
+		return nil
+	}
+	return undecided(got, "a worker has overwritten another's change of %s, "+
+		"and no serial run shows what it should then hold")
+}
+
+func (r result) wrongContents(object string, peer reference) *difference {
+	got, want := r.itemsOf(object), peer.itemsOf(object)
+	writes := text.Count(len(r.writesTo(object)), "write")
+	return &difference{message: describeContents(writes, got, want), items: slices.Concat(got, want)}
+}
+
+// undecided returns a difference that may be harmless. The format has a place for the object of the items.
+func undecided(items []item, format string) *difference {
+	return &difference{message: fmt.Sprintf(format, describe(items[0])), items: items, isUndecided: true}
 }
 
 // ComparesContentsOf reports whether the model would notice a wrong value that a run has left.
@@ -74,20 +126,13 @@ func (m *Model) isWhole(changes []trace.Hash) bool {
 	return len(changes) == 0 || slices.Equal(changes, m.runs[0].changesOf(1))
 }
 
-// loses reports whether a run's items lack something that it has written to an object.
-func (r result) loses(object string) bool {
-	hasExpired := func(a trace.Access) bool { return a.Verb.Has(trace.Expired) && shapeOf(a.Key.Name) == object }
-	isUnread := func(w write) bool { return w.isUnread && w.object == object }
-	return slices.ContainsFunc(r.Accesses, hasExpired) || slices.ContainsFunc(r.writes, isUnread)
-}
-
 // withSameWrites returns the peers that have made the same writes to an object as a run. If the run has made more of
 // those writes than any peer, it returns the peers that have made the most, and true.
 func withSameWrites(r result, peers []reference, object string) (like []reference, isSurplus bool) {
-	made := sitesOf(r.writes, object)
+	made := r.sitesOf(object)
 	var most []trace.Hash
 	for _, peer := range peers {
-		if sites := sitesOf(peer.writes, object); len(sites) > len(most) {
+		if sites := peer.sitesOf(object); len(sites) > len(most) {
 			most = sites
 		}
 	}
@@ -96,50 +141,63 @@ func withSameWrites(r result, peers []reference, object string) (like []referenc
 		made = most
 	}
 	for _, peer := range peers {
-		if len(made) > 0 && slices.Equal(sitesOf(peer.writes, object), made) {
+		if len(made) > 0 && slices.Equal(peer.sitesOf(object), made) {
 			like = append(like, peer)
 		}
 	}
 	return like, isSurplus
 }
 
+// loses reports whether a run's items lack something that it has written to an object.
+func (m *Model) loses(r result, object string) bool {
+	hasExpired := func(a trace.Access) bool { return a.Verb.Has(trace.Expired) && m.masks.objectOf(a.Key.Name) == object }
+	isUnread := func(w write) bool { return w.isUnread && w.object == object }
+	return slices.ContainsFunc(r.Accesses, hasExpired) || slices.ContainsFunc(r.writes, isUnread)
+}
+
 func (r result) itemsOf(object string) (items []item) {
-	for _, shape := range slices.Sorted(maps.Keys(r.items)) {
-		if r.items[shape][0].object == object {
-			items = append(items, r.items[shape]...)
+	for i := range r.all {
+		if r.all[i].object == object {
+			items = append(items, r.all[i])
 		}
 	}
 	return items
 }
 
-// contents describes an object by the number of its items and by their columns, because workers that take several
+// contents describes the items of an object by their words and their columns, because workers that take several
 // turns may combine the values in any way. A value on which all serial runs agree may be a measured duration, so it
 // counts only on request.
-func (m *Model) contents(r result, object string, withConstants bool) (parts []string) {
-	for _, shape := range m.shapes() {
-		items := r.items[shape]
-		if len(items) == 0 || items[0].object != object {
-			continue
-		}
-		parts = append(parts, fmt.Sprint(shape, len(items)))
-		for _, name := range columnNames(items) {
-			texts, at := column(items, name), position{shape, name}
-			isNoise := m.isAccidental(items[0], value{name, texts[0]}) || m.namesWorker[at]
-			if !isNoise && (withConstants || !m.isConstant(at)) {
-				parts = append(parts, fmt.Sprint(name, texts))
-			}
+func (m *Model) contents(items []item, withConstants bool) (parts []string) {
+	for _, it := range items {
+		parts = append(parts, it.group+it.wording)
+	}
+	for at, texts := range columnsOf(items) {
+		isNoise := m.varies(at, texts[0]) || m.namesWorker[at]
+		if !isNoise && (withConstants || !m.isConstant(at)) {
+			parts = append(parts, fmt.Sprint(at, texts))
 		}
 	}
+	slices.Sort(parts)
 	return parts
 }
 
-func (m *Model) isConstant(at position) bool {
-	var texts []string
-	for _, r := range m.runs {
-		if len(r.order) > 0 {
-			texts = append(texts, column(r.items[at.shape], at.name)...)
+// accumulates reports whether an object shows how often it was written.
+func (m *Model) accumulates(object string) bool {
+	if isUsedUp := !m.hasArrivals() && !m.recurring[object]; isUsedUp {
+		return len(m.runs[0].writesTo(object)) > 1 && len(m.contents(m.runs[0].itemsOf(object), true)) > 1
+	}
+	first := m.contents(m.runs[0].itemsOf(object), false)
+	return slices.ContainsFunc(m.runs, func(r reference) bool {
+		return len(r.order) > 1 && !slices.Equal(m.contents(r.itemsOf(object), false), first)
+	})
+}
+
+// hasAccidents reports whether any value of some items follows from the time or from random numbers.
+func (m *Model) hasAccidents(items []item) bool {
+	for at, texts := range columnsOf(items) {
+		if m.varies(at, texts[0]) {
+			return true
 		}
 	}
-	slices.Sort(texts)
-	return len(slices.Compact(texts)) < 2
+	return false
 }

@@ -2,16 +2,12 @@ package serial
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
-	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -26,14 +22,18 @@ type Run struct {
 	IsSpread bool
 }
 
+// Repetition is a serial run, and the same run under other circumstances. Both are nil if there is none.
+type Repetition struct{ First, Second *trace.Trace }
+
 // Evidence is what a [Model] is made from.
 type Evidence struct {
 	// Profile must not change afterwards.
 	Profile *facts.Profile
 	// Runs begin with the run of the first worker alone.
 	Runs []Run
-	// Varied repeats that run with other random numbers. Unless the program loops, it also has another date.
-	Varied *trace.Trace
+	// Varied has other random numbers and another date. Reseeded has only other random numbers, and is needed only
+	// for a program that loops.
+	Varied, Reseeded Repetition
 	// IsPartial is true if the workers differ, and Runs lacks some of their orders.
 	IsPartial bool
 	// Ignored match the items that may differ.
@@ -43,32 +43,38 @@ type Evidence struct {
 // reference is a serial run with its result.
 type reference struct {
 	result
+	columns  map[position][]string
 	order    []int
+	length   time.Duration
 	isSpread bool
 }
-
-// position is a value in the items of one shape.
-type position struct{ shape, name string }
 
 // Model is what the serial runs of a program allow.
 type Model struct {
 	profile *facts.Profile
 	ignored []*regexp.Regexp
 	runs    []reference
+	// workers is the greatest number of workers or arrivals in a serial run.
+	workers int
 	// loops is true if a longer run does more work. Then longest is the longest serial run, and window the shortest.
 	loops           bool
 	longest, window time.Duration
 	isPartial       bool
 
-	// varies has, for each value of a worker alone, whether it differs with the time and the random numbers.
-	varies map[position]bool
+	masks masks
+	// variation and isRandom are the differences in [Evidence.Varied] and [Evidence.Reseeded].
+	variation, isRandom map[position]bool
 	// namesWorker has the values that only name their worker.
 	namesWorker map[position]bool
-	// work has an example of each shape of the protected work, and objects has the data that this work changes.
-	work    map[string]item
-	objects map[string]bool
-	// announces has the shapes of the lines that come before some of the work.
-	announces map[string]bool
+	// byClock has the shapes and the kinds of writes that need no request and no job.
+	byClock map[string]bool
+	// recurring has the shapes and the objects for which a program that loops never runs out of work.
+	recurring map[string]bool
+	// takesLock has the programs that take any lock.
+	takesLock map[string]bool
+	// work has each shape that is counted, and objects has the data whose contents are compared.
+	work    map[string]effect
+	objects map[string]*object
 	// unread has the names of the protected objects whose contents no item shows.
 	unread []string
 }
@@ -77,23 +83,20 @@ type Model struct {
 func NewModel(e Evidence) *Model {
 	m := &Model{
 		profile: e.Profile, ignored: e.Ignored, loops: e.Profile.Workload.Loops(), isPartial: e.IsPartial,
-		window: e.Runs[0].Length, varies: map[position]bool{}, namesWorker: map[position]bool{},
-		work: map[string]item{}, objects: map[string]bool{}, announces: map[string]bool{},
+		window: e.Runs[0].Length, masks: masks{}, namesWorker: map[position]bool{}, byClock: map[string]bool{},
+		recurring: map[string]bool{}, takesLock: map[string]bool{},
+		work: map[string]effect{}, objects: map[string]*object{},
 	}
-	var singles []reference
-	hasLock := false
+	m.learnMasks(e.Varied)
+	m.learnMasks(e.Reseeded)
+	m.variation, m.isRandom = m.variationIn(e.Varied), m.variationIn(e.Reseeded)
 	for _, run := range e.Runs {
-		r := reference{m.resultOf(run.Trace), run.Order, run.IsSpread}
-		m.runs, m.longest, hasLock = append(m.runs, r), max(m.longest, run.Length), hasLock || r.TakesLock()
-		if len(run.Order) == 1 {
-			singles = append(singles, r)
-		}
+		r := m.resultOf(run.Trace)
+		m.runs = append(m.runs, reference{r, columnsOf(r.all), run.Order, run.Length, run.IsSpread})
+		m.workers, m.longest = max(m.workers, len(run.Order)), max(m.longest, run.Length)
 	}
-	m.learnValues(singles, m.resultOf(e.Varied))
-	for _, r := range singles {
-		m.learnObjects(r, hasLock)
-		m.learnWork(r, hasLock)
-	}
+	m.learnNames()
+	m.learnWork()
 	// A spread run matters only if time changes the result.
 	all := slices.Clone(m.runs)
 	m.runs = slices.DeleteFunc(m.runs, func(spread reference) bool {
@@ -104,126 +107,33 @@ func NewModel(e Evidence) *Model {
 	return m
 }
 
-func (m *Model) resultOf(t *trace.Trace) result {
-	return resultOf(facts.Examine(t, m.profile), m.ignored)
+// singles returns the runs of one worker.
+func (m *Model) singles() []reference {
+	return slices.DeleteFunc(slices.Clone(m.runs), func(r reference) bool { return len(r.order) != 1 })
 }
 
-func (m *Model) learnValues(singles []reference, varied result) {
-	for shape, items := range singles[0].items {
-		for _, name := range columnNames(items) {
-			at, texts, others := position{shape, name}, column(items, name), column(varied.items[shape], name)
-			m.varies[at] = !slices.Equal(texts, others)
-			if m.loops { // one run may get through more periods than the other
-				recurs := func(text string) bool { return slices.Contains(others, text) }
-				m.varies[at] = !slices.ContainsFunc(texts, recurs)
-			}
-			isNoName := func(r reference) bool { return !endInNumber(column(r.items[shape], name), r.order[0]) }
-			m.namesWorker[at] = len(singles) > 1 && !slices.ContainsFunc(singles, isNoName)
+// hasArrivals reports whether the work comes with requests or jobs, and not from the setup or a schedule alone.
+func (m *Model) hasArrivals() bool {
+	return m.profile.Workload.Has(trace.Job) || m.profile.Commands > 0 || !m.loops
+}
+
+// arrivals returns the number of times that a run has asked for the work. A job that starts again asks again.
+func (r result) arrivals() int {
+	if !r.Profile.Workload.IsPipeline() {
+		return r.Workers
+	}
+	most, restarts, jobs := len(r.Senders), 0, map[string]int{}
+	for worker := 1; worker <= r.Workers; worker++ {
+		switch program := r.ProgramOf(worker); {
+		case r.RoleOf(worker) != trace.Job:
+		case r.IsRestart(worker):
+			restarts++
+		case r.LastActive(worker) > 0:
+			jobs[program]++
+			most = max(most, jobs[program])
 		}
 	}
-}
-
-// endInNumber reports whether all texts are a number, after any letters.
-func endInNumber(texts []string, number int) bool {
-	isOther := func(text string) bool {
-		return strings.TrimLeft(strings.ToLower(text), "abcdefghijklmnopqrstuvwxyz0") != strconv.Itoa(number)
-	}
-	return len(texts) > 0 && !slices.ContainsFunc(texts, isOther)
-}
-
-// isProtected reports whether an event is a part of the work that a lock protects: its worker has or has had a lock.
-// In a program without any lock that is every event, apart from what several programs do before their first request.
-func (r result) isProtected(event int, hasLock bool) bool {
-	e := &r.Events[event]
-	isBeforeRequest := len(r.Senders) > 0 && e.At < plan.Warmup
-	return !isBeforeRequest && (!hasLock || r.latestHold(event) != nil)
-}
-
-// latestHold returns the last hold that the user's code in a worker has begun before one of its events, or nil.
-func (r result) latestHold(event int) (latest *facts.Hold) {
-	for _, h := range r.Holds {
-		if h.Worker == r.Events[event].Worker && h.Acquire < event && !r.IsBrokersOwn(h.Acquire) {
-			latest = h
-		}
-	}
-	return latest
-}
-
-// reportsWork reports whether a line is printed under a lock, or after it and before a queue library takes over.
-func (r result) reportsWork(line int) bool {
-	h := r.latestHold(line)
-	if h == nil || (h.Ending == facts.Released && r.IsDuring(h, line)) {
-		return h != nil
-	}
-	for i := h.Acquire + 1; i < line; i++ {
-		e := &r.Events[i]
-		if e.Worker == h.Worker && e.Thread == r.Events[h.Acquire].Thread && r.IsBrokersOwn(i) && !r.TouchesLock(i) {
-			return false
-		}
-	}
-	return true
-}
-
-// learnObjects adds the data that a worker alone changes in its protected work.
-func (m *Model) learnObjects(r reference, hasLock bool) {
-	for _, w := range r.writes {
-		switch {
-		case !r.isProtected(w.event, hasLock), matchesAny(m.ignored, w.name):
-		case !w.isUnread:
-			m.objects[w.object] = true
-		case !slices.Contains(m.unread, w.name):
-			m.unread = append(m.unread, w.name)
-		}
-	}
-}
-
-// learnWork adds the items of that work. Without a lock, nothing shows which lines report it.
-func (m *Model) learnWork(r reference, hasLock bool) {
-	for shape, items := range r.items {
-		for _, it := range items {
-			isWork := it.Kind == trace.StatusItem || m.objects[it.object]
-			switch it.Kind {
-			case trace.CallItem:
-				method, _, _ := strings.Cut(it.Shown, " ")
-				isWork = r.isProtected(it.Event, hasLock) && method != "PUT" && method != "DELETE"
-			case trace.LineItem:
-				isWork = r.isProtected(it.Event, hasLock) && r.reportsWork(it.Event)
-				m.announces[shape] = m.announces[shape] || (isWork && r.precedesWork(it.Event))
-			}
-			if _, isKnown := m.work[shape]; isWork && !isKnown {
-				m.work[shape] = it
-			}
-		}
-	}
-}
-
-// precedesWork reports whether a worker writes or calls after a line, before its hold ends.
-func (r result) precedesWork(line int) bool {
-	return slices.ContainsFunc(r.HeldAt(line), func(h *facts.Hold) bool {
-		for i := line + 1; i < len(r.Events) && r.Events[i].At <= h.To; i++ {
-			if r.IsDuring(h, i) && r.Events[i].IsRequest() && r.IsWork(i) {
-				return true
-			}
-		}
-		return false
-	})
-}
-
-// isAccidental reports whether a value says nothing about which work was done.
-func (m *Model) isAccidental(it item, v value) bool {
-	at := position{it.shape, v.name}
-	varies, isKnown := m.varies[at]
-	if !m.loops {
-		return varies || (!isKnown && opaqueValue.MatchString(v.text))
-	}
-	beginsLine := it.Kind == trace.LineItem && strings.HasPrefix(strings.TrimLeft(it.Text, "["), v.text)
-	isLogTime := beginsLine && opaqueValue.MatchString(v.text)
-	return varies || m.namesWorker[at] || preciseTime.MatchString(v.text) || isLogTime
-}
-
-// identity is equal for two items of one shape that stand for the same work.
-func (m *Model) identity(it item) string {
-	return fmt.Sprint(slices.DeleteFunc(slices.Clone(it.values), func(v value) bool { return m.isAccidental(it, v) }))
+	return most + restarts
 }
 
 // Agree reports whether two runs have the same result, apart from the workers' names.
@@ -234,10 +144,10 @@ func (m *Model) agree(a, b result) bool { return slices.Equal(m.outline(a), m.ou
 func (m *Model) outline(r result) (texts []string) {
 	for shape, items := range r.items {
 		for _, it := range items {
-			if _, isWork := m.work[shape]; !isWork && !m.objects[it.object] {
+			if _, isWork := m.work[shape]; !isWork && m.objects[it.object] == nil {
 				continue
 			}
-			isName := func(v value) bool { return m.namesWorker[position{shape, v.name}] }
+			isName := func(v value) bool { return m.namesWorker[position{it.group, v.name}] }
 			it.values = slices.DeleteFunc(slices.Clone(it.values), isName)
 			texts = append(texts, shape+m.identity(it))
 		}
@@ -255,23 +165,3 @@ func (m *Model) shapes() []string {
 		return cmp.Or(slices.Index(kinds, m.work[a].Kind)-slices.Index(kinds, m.work[b].Kind), cmp.Compare(a, b))
 	})
 }
-
-// isCompared reports whether the model can tell right from wrong in the items of a shape.
-func (m *Model) isCompared(shape string) bool {
-	example, isWork := m.work[shape]
-	findsLostUpdates := example.isData() && m.comparesContents()
-	return isWork && (findsLostUpdates || m.isLimited(shape, all) || m.isLimited(shape, m.mostRepeated))
-}
-
-// Compared describes all that the model judges.
-func (m *Model) Compared() (names []string) {
-	for _, shape := range m.shapes() {
-		if name := describe(m.work[shape]); m.isCompared(shape) && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// Unread returns the names of the keys, files and tables that the protected work changes, and that are not compared.
-func (m *Model) Unread() []string { return m.unread }

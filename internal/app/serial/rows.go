@@ -10,49 +10,67 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// rowsOf returns an item for each row that a run has changed for good. On a server that does not report its rows, each
+// rowsOf returns the items of each row that a run has changed for good. On a server that does not report its rows, each
 // statement that adds some stands for them.
-func rowsOf(f *facts.Facts) (items []item) {
+func (m masks) rowsOf(f *facts.Facts) (items []item) {
 	for i := range f.Events {
 		if tables := changedTables(f, i); tables != nil && isUnreportedInsert(f, i) && !f.Events[i].IsStartup() {
 			e := &f.Events[i]
-			it := newRowItem(tables[0], trace.Inserted, strings.ToLower(tables[0]))
-			it.values = []value{{"statement", fmt.Sprint("h", e.Content, e.Parameters)}}
-			items = append(items, it)
+			row := trace.Row{RowID: trace.RowID{Table: tables[0]}, Change: trace.Inserted}
+			row.Shown = nameOf(row)
+			row.Columns = []trace.Column{{Name: "statement", Text: fmt.Sprint("h", e.Content, e.Parameters)}}
+			items = append(items, m.itemsOfRow(row)...)
 		}
 	}
 	for _, row := range finalRows(f) {
-		it := newRowItem(row.Table, row.Change, row.Shown)
-		if row.Change != trace.Inserted { // a new row's key may come from a sequence, whose gaps mean nothing
-			it.values = []value{{"key", fmt.Sprint("h", row.Key)}}
-		}
-		for _, c := range row.Columns {
-			it.values = append(it.values, value{c.Name, textOf(c.New)})
-			if c.New.Shown != "" && row.Change == trace.Updated {
-				it.Shown += fmt.Sprintf(" %s=%s", c.Name, c.New.Shown)
-			}
-		}
-		items = append(items, it)
+		items = append(items, m.itemsOfRow(row)...)
 	}
 	return items
 }
 
-func newRowItem(table string, change trace.Change, shown string) item {
-	return item{
-		Item:  trace.Item{Kind: trace.RowItem, Name: strings.ToLower(table), Shown: shown},
-		shape: fmt.Sprint(trace.RowItem, " ", change, " ", shapeOf(table)), object: shapeOf(table),
+// nameOf returns the name of a row's table, with its schema unless that is the default.
+func nameOf(row trace.Row) string {
+	return strings.ToLower(strings.TrimPrefix(row.Schema+"."+row.Table, "."))
+}
+
+// itemsOfRow returns an item for a row, and for each element of the arrays in its documents.
+func (m masks) itemsOfRow(row trace.Row) (items []item) {
+	name := nameOf(row)
+	raw := trace.Item{Kind: trace.RowItem, Object: name, Text: name, Name: name, Shown: row.Shown}
+	it := m.newItem(raw, string(row.Change))
+	it.IsElement = row.Change == trace.Inserted
+	if !it.IsElement { // a new row's key may come from a sequence, whose gaps mean nothing
+		it.values = append(it.values, value{name: "key", text: fmt.Sprint("h", row.Key)})
 	}
+	for _, c := range row.Columns {
+		if isDocument(c.Text) {
+			records := parse(c.Name, c.Text)
+			m.addFields(&it, records[0].fields)
+			items = append(items, m.itemsOfRecords(raw, records[1:])...)
+			continue
+		}
+		it.values = append(it.values, value{c.Name + fieldSeparator, textOf(c), true})
+		if c.New.Shown != "" && row.Change == trace.Updated {
+			it.Shown += fmt.Sprintf(" %s=%s", c.Name, c.New.Shown)
+		}
+	}
+	items = append(items, it)
+	for i := range items {
+		items[i].table = strings.ToLower(row.Table)
+	}
+	return items
 }
 
 // textOf returns a text that is equal for equal values, and that shows how precise a time is.
-func textOf(v trace.Value) string {
+func textOf(c trace.Column) string {
+	v := c.New
 	switch {
 	case v.IsTime() && v.Time%1000 == 0:
 		return fmt.Sprint(v.Time / 1000)
 	case v.IsTime():
 		return fmt.Sprint(v.Time)
 	}
-	return cmp.Or(v.Shown, fmt.Sprint("h", v.Hash))
+	return cmp.Or(c.Text, v.Shown, fmt.Sprint("h", v.Hash))
 }
 
 // finalRows returns the last state of each row that has committed changes. A row that the run has inserted counts as

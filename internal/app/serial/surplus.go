@@ -8,12 +8,12 @@ import (
 )
 
 // selection chooses the items of one shape that are counted together.
-type selection func([]item) []item
+type selection func(result, []item) []item
 
-func all(items []item) []item { return items }
+func all(_ result, items []item) []item { return items }
 
 // mostRepeated returns the largest group of items that stand for the same work.
-func (m *Model) mostRepeated(items []item) (most []item) {
+func (m *Model) mostRepeated(_ result, items []item) (most []item) {
 	groups := map[string][]item{}
 	for _, it := range items {
 		id := m.identity(it)
@@ -25,60 +25,147 @@ func (m *Model) mostRepeated(items []item) (most []item) {
 	return most
 }
 
-// bound returns the greatest count in any of some runs.
-func bound(runs []reference, shape string, counted selection) (most int) {
-	for _, r := range runs {
-		most = max(most, len(counted(r.items[shape])))
+// mostBeforeLock returns the most items that one thread has before its worker first asks for a lock. Later ones may
+// belong to further attempts.
+func mostBeforeLock(r result, items []item) (most []item) {
+	hasAsked := map[int]bool{}
+	for i := range r.Events {
+		e := &r.Events[i]
+		if asks := r.TouchesLock(i) || e.Does(trace.Lock); !asks || hasAsked[e.Worker] || e.IsStartup() {
+			continue
+		}
+		hasAsked[e.Worker] = true
+		own := slices.DeleteFunc(slices.Clone(items), func(it item) bool {
+			call := &r.Events[it.Event]
+			return it.Event > i || call.Worker != e.Worker || call.Thread != e.Thread
+		})
+		if len(own) > len(most) {
+			most = own
+		}
 	}
 	return most
 }
 
-// isLimited reports whether serial runs limit a count. A line or a status that every worker has says nothing about the
-// work. A program that loops does more in a longer run, unless its further workers have added nothing.
-func (m *Model) isLimited(shape string, counted selection) bool {
-	var singles []reference
-	workers := 0
-	for _, r := range m.runs {
-		workers = max(workers, len(r.order))
-		if len(r.order) == 1 {
-			singles = append(singles, r)
-		}
+func counting(shape string, counted selection) func(result) int {
+	return func(r result) int { return len(counted(r, r.items[shape])) }
+}
+
+// greatest returns the greatest count in any of some runs.
+func greatest(runs []reference, count func(result) int) (most int) {
+	for _, r := range runs {
+		most = max(most, count(r.result))
 	}
-	most, alone := bound(m.runs, shape, counted), bound(singles, shape, counted)
-	switch example := m.work[shape]; {
-	case example.Expires:
+	return most
+}
+
+// limitFor returns the greatest count that serial runs allow in a run. If further workers add to the count, so may a
+// worker for which there is no serial run.
+func (m *Model) limitFor(r result, peers []reference, count func(result) int) int {
+	limit, alone := greatest(peers, count), greatest(m.singles(), count)
+	switch {
+	case !m.hasArrivals(), greatest(m.runs, count) == alone:
+		return limit
+	case m.isPartial:
+		return max(limit, r.arrivals()*max(alone, 1))
+	}
+	return limit + max(r.arrivals()-m.workers, 0)*max(alone, 1)
+}
+
+// isLimited reports whether serial runs limit a count. A line or a status that every worker has says nothing about the
+// work. Work that recurs has a limit only if a longer run has added nothing.
+func (m *Model) isLimited(shape string, counted selection) bool {
+	most, alone := greatest(m.runs, counting(shape, counted)), greatest(m.singles(), counting(shape, counted))
+	example := m.work[shape]
+	onlyReports := example.Kind == trace.LineItem || example.Kind == trace.StatusItem
+	switch {
+	case example.Expires, most == 0:
 		return false
-	case m.loops:
+	case m.recurs(example.item), onlyReports && !m.hasArrivals():
 		return most == alone
-	case example.Kind == trace.LineItem, example.Kind == trace.StatusItem:
-		return most < workers*alone
+	case onlyReports:
+		return most < m.workers*alone
 	}
 	return true
+}
+
+// measure is a way to count the items of a shape.
+type measure struct {
+	counted selection
+	// verb follows an example of the items in a message.
+	verb       string
+	byIdentity bool
+}
+
+// measuresOf returns the ways in which serial runs limit the items of a shape.
+func (m *Model) measuresOf(shape string) []measure {
+	measures := []measure{{m.mostRepeated, "occurs", true}, {all, "and others like it occur", false}}
+	if m.work[shape].guard == unguarded {
+		measures = []measure{{mostBeforeLock, "occurs in one worker", false}}
+	}
+	return slices.DeleteFunc(measures, func(x measure) bool { return !m.isLimited(shape, x.counted) })
 }
 
 // surplus finds an effect that a run has more often than any of its peers.
 func (m *Model) surplus(r result, peers []reference) *difference {
 	for _, shape := range m.shapes() {
-		items := slices.DeleteFunc(slices.Clone(r.items[shape]), func(it item) bool { return m.isAbandoned(r, it) })
-		repeated, repeats := m.inOneWindow(r, m.mostRepeated(items)), bound(peers, shape, m.mostRepeated)
-		if len(repeated) > max(repeats, 1) && m.isLimited(shape, m.mostRepeated) {
-			message := fmt.Sprintf("%s occurs %d times; with one worker at a time, at most %d",
-				quote(repeated[0]), len(repeated), repeats)
-			return &difference{message, repeated, m.onceFor(repeated[0], bound(m.runs, shape, m.mostRepeated), true)}
+		if !r.keeps(m.work[shape].guard) {
+			continue
 		}
-		items, total := m.inOneWindow(r, items), bound(peers, shape, all)
-		if len(items) > max(total, 1) && m.isLimited(shape, all) {
-			message := fmt.Sprintf("%s and others like it occur %d times; with one worker at a time, at most %d",
-				quote(items[len(items)-1]), len(items), total)
-			return &difference{message, items, m.onceFor(items[0], bound(m.runs, shape, all), false)}
+		items := slices.DeleteFunc(slices.Clone(r.items[shape]), func(it item) bool {
+			return m.isAbandoned(r, it) || m.reportsSetback(r, it) || (!it.isData() && r.isStartup(it.Event))
+		})
+		if len(items) < 2 {
+			continue
+		}
+		for _, x := range m.measuresOf(shape) {
+			count := counting(shape, x.counted)
+			found, limit := m.inOneWindow(r, x.counted(r, items)), m.limitFor(r, peers, count)
+			if len(found) <= max(limit, 1) {
+				continue
+			}
+			d := &difference{items: found}
+			d.message = fmt.Sprintf("%s %s %d times; with one worker at a time, at most %d",
+				quote(found[0]), x.verb, len(found), limit)
+			if m.work[shape].guard != unguarded {
+				d.once = m.onceFor(found[0], greatest(m.runs, count), x.byIdentity)
+			}
+			return d
 		}
 	}
 	return nil
 }
 
+// keeps reports whether a run is held to the limits for the effects with a guard. The gate of an effect may be a key
+// that expires, and the requests of one replica may look like those of one worker.
+func (r result) keeps(g guard) bool {
+	switch g {
+	case gated:
+		return len(expiredMarkers(r.Facts)) == 0
+	case unguarded:
+		return r.Had(trace.LostReply|trace.SlowReply) && !r.Shared
+	}
+	return true
+}
+
+// reportsSetback reports whether a call has words that no serial run has sent, and its worker has met a fault or a
+// refusal. One webhook may get both the result and an alert. A call whose reply was lost is rather being repeated.
+func (m *Model) reportsSetback(r result, it item) bool {
+	if it.Kind != trace.CallItem {
+		return false
+	}
+	hasSameWords := func(other item) bool { return other.wording == it.wording }
+	if slices.ContainsFunc(m.runs, func(s reference) bool { return slices.ContainsFunc(s.items[it.shape], hasSameWords) }) {
+		return false
+	}
+	call := &r.Events[it.Event]
+	isEarlier := func(event int) bool { return event < it.Event && r.Events[event].Worker == call.Worker }
+	isSetback := func(f trace.Fault) bool { return isEarlier(f.Event) && r.Events[f.Event].Site != call.Site }
+	return slices.ContainsFunc(r.Refused, isEarlier) || slices.ContainsFunc(r.Faults, isSetback)
+}
+
 // isAbandoned reports whether a line has only announced work that a fault then cut short.
 func (m *Model) isAbandoned(r result, it item) bool {
-	return m.announces[it.shape] && slices.ContainsFunc(r.Faults, func(fault trace.Fault) bool {
+	return m.work[it.shape].announces && slices.ContainsFunc(r.Faults, func(fault trace.Fault) bool {
 		return fault.Worker == r.Events[it.Event].Worker && it.Event < fault.Event && r.WasInterrupted(fault.Worker)
 	})
 }
@@ -86,7 +173,8 @@ func (m *Model) isAbandoned(r result, it item) bool {
 // inOneWindow returns the items that a run has too close together for a schedule to explain them. In a run that
 // outlasts all serial runs, work may be due again that they have shown only once.
 func (m *Model) inOneWindow(r result, items []item) (most []item) {
-	if !m.loops || r.Stop <= m.longest {
+	isOnRequest := m.hasArrivals() && !slices.ContainsFunc(items, m.recurs)
+	if isOnRequest || r.Stop <= m.longest {
 		return items
 	}
 	for first, last := 0, 0; last < len(items) && !items[last].isData(); last++ {

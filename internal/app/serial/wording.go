@@ -61,13 +61,13 @@ func describeContents(writes string, got, want []item) string {
 	return fmt.Sprintf("after %s, %s has other contents than with one worker at a time", writes, object)
 }
 
-// advice returns the option that settles what the user intends.
-func (d *difference) advice(isRequired bool) string {
+// advise returns the option that settles what the user intends.
+func (m *Model) advise(d *difference, isRequired bool) string {
 	switch it := d.items[0]; {
 	case isRequired && it.isData():
-		return "If that may differ, add: --serial-ignore " + inQuotes("^"+patternOf(it.Name, nil)+"$")
+		return "If that may differ, add: --serial-ignore " + inQuotes("^"+m.patternOf(it, it.Name, nil)+"$")
 	case isRequired:
-		return "If that may differ, add: --serial-ignore " + inQuotes(patternOf(it.Shown, nil))
+		return "If that may differ, add: --serial-ignore " + inQuotes(m.patternOf(it, it.Shown, nil))
 	case d.once != "":
 		return "To require that, add: --once " + inQuotes(d.once)
 	}
@@ -82,23 +82,23 @@ func (m *Model) onceFor(it item, serialCount int, byIdentity bool) string {
 		return ""
 	}
 	endsAt := func(i int) bool { return !byIdentity || i >= len(it.values) || m.isAccidental(it, it.values[i]) }
-	hasContent := it.Text != it.Shown && it.Kind == trace.CallItem
-	isOnlyCall := bound(m.runs, it.shape, all) == 1
+	hasContent := it.Content != ""
+	isOnlyCall := greatest(m.runs, counting(it.shape, all)) == 1
 	isAccidental := func(v value) bool { return m.isAccidental(it, v) }
 	switch {
 	case !hasContent || isOnlyCall:
-		return patternOf(it.Shown, endsAt)
+		return m.patternOf(it, it.Shown, endsAt)
 	case !slices.ContainsFunc(it.values, isAccidental): // only the body distinguishes the calls
-		return patternOf(it.Shown, nil) + ".*"
+		return m.patternOf(it, it.Shown, nil) + ".*"
 	}
 	return ""
 }
 
 // patternOf returns a regular expression for the texts that differ from a text only in their values. If endsAt is not
 // nil, the expression covers only the longest stretch without a value for whose position endsAt is true.
-func patternOf(text string, endsAt func(position int) bool) string {
+func (m *Model) patternOf(it item, text string, endsAt func(position int) bool) string {
 	var longest, stretch string
-	words := anyValue.Split(text, -1)
+	words := anyValue.Split(m.masks.apply(scopeOf(it.Item), text), -1)
 	for i, between := range words {
 		stretch += strings.ReplaceAll(regexp.QuoteMeta(between), `\*\*\*`, `\S+`)
 		hasValue := i < len(words)-1

@@ -1,8 +1,12 @@
 package serial
 
 import (
+	"cmp"
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -11,42 +15,101 @@ import (
 // write is a request that has changed an object which is no lock.
 type write struct {
 	event int
-	// object is the object's shape, and name is the object without secrets.
-	object, name string
-	site         trace.Hash
+	// at is when the request was sent, or the commit of its transaction.
+	at time.Duration
+	// target is the key, the file or the table as requests name it. object is its shape, and name has no secrets.
+	target, object, name string
+	// parts identify the changed fields of a hash or rows of a table, if they are known.
+	parts []trace.Hash
+	site  trace.Hash
+	// adds is true if the request adds to what the object has, and so cannot undo another write.
+	adds bool
 	// isUnread is true if no item shows what the request has done.
 	isUnread bool
 }
 
-func writesOf(f *facts.Facts) (all []write) {
-	add := func(event int, object, name string, isUnread bool) {
-		e := &f.Events[event]
-		if !e.IsStartup() && e.Worker <= f.Workers && !f.TouchesLock(event) {
-			isUnread = isUnread || slices.Contains(f.Unread, object)
-			all = append(all, write{event, shapeOf(object), name, e.Site, isUnread})
-		}
-	}
-	for _, a := range f.Accesses {
-		if !a.ByWorker() || a.Verb.Has(trace.Read|trace.Expire) || isBrokers(f, a.Event) {
-			continue
-		}
-		isRefused := (a.Exclusive || a.Verb.Has(trace.Script)) && f.Events[a.Event].Got(trace.False)
-		if !isRefused {
-			add(a.Event, a.Key.Name, a.Key.Shown, false)
-		}
-	}
+func (m masks) writesOf(f *facts.Facts) []write {
+	all := writesOfKeys(f)
 	for i := range f.Events {
 		e := &f.Events[i]
 		if e.Kind == trace.File && e.Write && len(e.Objects) > 0 {
 			_, name, _ := strings.Cut(e.Shown, " ")
-			add(i, e.Objects[0], name, false)
+			all = append(all, write{event: i, at: e.At, target: e.Objects[0], name: name})
 		}
 		for _, table := range changedTables(f, i) {
-			isReported := f.ReportsRows && e.AllRows
-			add(i, table, strings.ToLower(table), !isReported && !isUnreportedInsert(f, i))
+			all = append(all, writesOfTable(f, i, table)...)
+		}
+	}
+	all = slices.DeleteFunc(all, func(w write) bool {
+		e := &f.Events[w.event]
+		return e.IsStartup() || e.Worker > f.Workers || f.TouchesLock(w.event)
+	})
+	for i := range all {
+		w := &all[i]
+		w.object = m.objectOf(cmp.Or(w.object, w.target))
+		w.isUnread = w.isUnread || slices.Contains(f.Unread, w.target)
+		if e := &f.Events[w.event]; e.Does(trace.Script) { // the site shows whether it was sent by its digest
+			w.site = trace.HashOf("script")
+		} else {
+			w.site = e.Site
 		}
 	}
 	return all
+}
+
+func writesOfKeys(f *facts.Facts) (all []write) {
+	for _, a := range f.Accesses {
+		if !a.ByWorker() || a.Verb.Has(trace.Read|trace.Expire) || isBrokers(f, a.Event) {
+			continue
+		}
+		isConditional := a.Exclusive || (a.Verb.Has(trace.Script|trace.Take|trace.Claim) && !a.Changed)
+		if isConditional && f.Events[a.Event].Got(trace.False) {
+			continue
+		}
+		all = append(all, write{
+			event: a.Event, at: f.Events[a.Event].At, target: a.Key.Name, name: a.Key.Shown, parts: a.Fields,
+			adds: a.Verb.Has(trace.Add | trace.Take | trace.Claim),
+		})
+	}
+	return all
+}
+
+// writesOfTable returns a statement's write of each table with a name. Several schemas may have such a table.
+func writesOfTable(f *facts.Facts, event int, table string) (all []write) {
+	e := &f.Events[event]
+	isReported := f.ReportsRows && e.AllRows
+	w := write{
+		event: event, at: e.At, target: table, adds: adjustsColumn(e.Shown),
+		isUnread: !isReported && !isUnreportedInsert(f, event),
+	}
+	if commit := f.CommitOf(event); commit >= 0 {
+		w.at = f.Events[commit].At
+	}
+	rows := f.RowsOf(facts.Use{Event: event, Table: table})
+	if len(rows) == 0 {
+		rows = []trace.Row{{RowID: trace.RowID{Table: table}, Change: trace.Inserted}}
+	}
+	for _, row := range rows {
+		w.name, w.object = nameOf(row), nameOf(row)
+		i := slices.IndexFunc(all, func(known write) bool { return known.name == w.name })
+		if i < 0 {
+			i = len(all)
+			all = append(all, w)
+		}
+		all[i].parts = append(all[i].parts, row.Key)
+		all[i].adds = all[i].adds || row.Change == trace.Inserted
+	}
+	return all
+}
+
+// adjustment matches an assignment such as "n = t.n + 1". Its groups are the two columns.
+var adjustment = regexp.MustCompile(`(\w+)"? ?= ?\(?(?i:coalesce\()?(?:"?\w+"?\.)?"?(\w+)"?(?:,[^)]*\))? ?[-+|]`)
+
+// adjustsColumn reports whether a statement computes a column from its present value.
+func adjustsColumn(statement string) bool {
+	return slices.ContainsFunc(adjustment.FindAllStringSubmatch(statement, -1), func(match []string) bool {
+		return match[1] == match[2]
+	})
 }
 
 // isBrokers reports whether a request is a queue library's own, which rightly differs when a job is delivered again.
@@ -56,9 +119,10 @@ func isBrokers(f *facts.Facts, event int) bool {
 
 // changedTables returns the tables in which a request has changed rows for good.
 func changedTables(f *facts.Facts, event int) []string {
+	isCommitted := func(row trace.Row) bool { return row.Fate == trace.Committed } // the reply may have been lost
 	switch e := &f.Events[event]; {
 	case !e.Kind.IsSQL() || e.NoEffect || e.Got(trace.Unchanged|trace.Failed):
-	case len(e.Written) > 0 && f.IsCommitted(event):
+	case len(e.Written) > 0 && (f.IsCommitted(event) || slices.ContainsFunc(e.Rows, isCommitted)):
 		return e.Written
 	case e.Write && e.Got(trace.Changed) && len(e.Objects) > 0 && f.IsCommitted(event):
 		return e.Objects[:1]
@@ -71,13 +135,24 @@ func isUnreportedInsert(f *facts.Facts, event int) bool {
 	return !f.ReportsRows && f.Events[event].Does(trace.Add)
 }
 
-// sitesOf returns the sites of the writes to an object, sorted.
-func sitesOf(writes []write, object string) (sites []trace.Hash) {
-	for _, w := range writes {
+// writesTo returns the writes to an object.
+func (r result) writesTo(object string) (writes []write) {
+	for _, w := range r.writes {
 		if w.object == object {
-			sites = append(sites, w.site)
+			writes = append(writes, w)
 		}
+	}
+	return writes
+}
+
+// sitesOf returns the sites of the writes to an object, sorted.
+func (r result) sitesOf(object string) (sites []trace.Hash) {
+	for _, w := range r.writesTo(object) {
+		sites = append(sites, w.site)
 	}
 	slices.Sort(sites)
 	return sites
 }
+
+// kind is equal for the writes that the same code makes to one object.
+func (w write) kind() string { return fmt.Sprint(w.object, " ", w.site) }

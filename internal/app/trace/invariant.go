@@ -6,6 +6,11 @@ import "time"
 type Invariant struct {
 	// Unchecked is true if the user has stated no invariant.
 	Unchecked bool `json:",omitempty"`
+	// OnlyCompared is true if the comparison with serial runs is the only invariant. The locking is then judged as
+	// strictly as without any.
+	OnlyCompared bool `json:",omitempty"`
+	// Undecided is why that comparison cannot tell whether the run has done damage, or "".
+	Undecided string `json:",omitempty"`
 	// Broken is the invariant's message without secrets, or "" if the invariant holds.
 	Broken string `json:",omitempty"`
 	// Message has the hashes of the same message before its secrets were removed.

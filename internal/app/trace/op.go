@@ -59,6 +59,10 @@ const (
 	Define     // creates, alters or drops a part of a schema
 	Rollback   // rolls a whole transaction back
 	DeleteRows // is a DELETE statement
+
+	Take  // takes the next element of a queue in Redis
+	Pop   // takes it without keeping a copy
+	Claim // is a command of Redis that changes nothing if it answers 0, as SADD does
 )
 
 // Has reports whether the set has any of these verbs.

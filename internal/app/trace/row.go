@@ -14,6 +14,8 @@ const (
 // Row is one change of one row, as holdfast's own PostgreSQL has reported it.
 type Row struct {
 	RowID
+	// Schema is empty for the schema public.
+	Schema string `json:",omitempty"`
 	// Shown names the row without secrets, as in "jobs(7)".
 	Shown  string
 	Change Change
@@ -29,8 +31,8 @@ type Row struct {
 type RowID struct {
 	// Table is in upper case and has no schema, as in [Op.Objects]. A partition has the name of its root.
 	Table string
-	// Key covers the values of the primary key, or else of the replica identity or of a unique index. It is 0 if the
-	// table has none of these, and for a truncation.
+	// Key covers the schema, and the values of the primary key, or else of the replica identity or of a unique index.
+	// It is 0 if the table has none of these, and for a truncation.
 	Key Hash `json:",omitempty"`
 }
 
@@ -60,6 +62,8 @@ const (
 type Column struct {
 	Name     string
 	Old, New Value `json:",omitzero"`
+	// Text is the new value in a run with a [State]. It may contain secrets, and must not be reported.
+	Text string `json:",omitempty"`
 }
 
 // Changed reports whether the column has got another value.

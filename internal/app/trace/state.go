@@ -30,9 +30,14 @@ type Item struct {
 	Kind ItemKind
 	// Object is the key or the file as in [Op.Objects], or "" for a call. For a row of SQLite it is the file.
 	Object string `json:",omitempty"`
-	// Text may contain secrets, and must not be reported.
-	Text string
-	// Name is the key, the file or the table, and Shown is the text. Both are without secrets.
+	// Text is the item's subject: the key, the file or the table, the method and the target of a call, or a line.
+	// Content is the value or the body, and Field is its name in a hash or a sorted set. All three may contain secrets,
+	// and must not be reported.
+	Text           string
+	Field, Content string `json:",omitempty"`
+	// IsElement is true for a part of a collection, to which repeated work may add another.
+	IsElement bool `json:",omitempty"`
+	// Name is the key, the file or the table, and Shown is the whole item. Both are without secrets.
 	Name  string `json:",omitempty"`
 	Shown string
 	// Event is the index of a call's request.

@@ -43,6 +43,9 @@ var redisVerbs = []verbPattern{
 	{trace.Expire, regexp.MustCompile(`EXPIRE`)},
 	{trace.Script, regexp.MustCompile(`^EVAL`)},
 	{trace.SortedSet, regexp.MustCompile(`^Z`)},
+	{trace.Take, regexp.MustCompile(`POP|^B?LMOVE$|^XREADGROUP$`)},
+	{trace.Pop, regexp.MustCompile(`POP(MIN|MAX)?$`)},
+	{trace.Claim, regexp.MustCompile(`^(SADD|SMOVE|[SZL]REM|HDEL|HSETNX|GETDEL)$`)},
 	{trace.Expired, regexp.MustCompile(`^` + history.Expired + `$`)},
 	{trace.Lost, regexp.MustCompile(`^` + history.Lostkeys + `$`)},
 }

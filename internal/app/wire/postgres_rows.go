@@ -25,9 +25,9 @@ const RowNoticeCode = "HF001"
 
 // Row is one change of one row. Like a Text, it has the application's data as it was sent.
 type Row struct {
-	// Table is in upper case.
-	Table  string
-	Change trace.Change
+	// Schema and Table are as in [trace.Row].
+	Schema, Table string
+	Change        trace.Change
 	// Key has the values that identify the row afterwards, or before it was deleted. It is empty if there are none.
 	Key   []Value
 	Shown Phrase
@@ -55,9 +55,9 @@ type Value struct {
 // rowReport is the content of a notice.
 type rowReport struct {
 	// Table is empty if the notice has no row.
-	Table, Change string
-	Key           []string
-	Old, New      json.RawMessage
+	Schema, Table, Change string
+	Key                   []string
+	Old, New              json.RawMessage
 	// Incomplete is true if the transaction may change rows without a notice from here on.
 	Incomplete bool
 }
@@ -72,8 +72,8 @@ func parseRowReport(message string) (report rowReport) {
 }
 
 func (r rowReport) row() *Row {
-	row := &Row{Table: strings.ToUpper(r.Table), Change: trace.Change(strings.ToLower(r.Change))}
-	row.Shown.data(r.Table)
+	row := &Row{Schema: r.Schema, Table: strings.ToUpper(r.Table), Change: trace.Change(strings.ToLower(r.Change))}
+	row.Shown.data(strings.TrimPrefix(r.Schema+"."+r.Table, "."))
 	if row.Change == trace.Truncated {
 		return row
 	}

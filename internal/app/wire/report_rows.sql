@@ -5,12 +5,13 @@
 -- Programs must not notice any of this. So the functions are in pg_catalog, which nobody drops or compares with a
 -- model; the triggers are internal, like those of foreign keys; and pg_dump takes the rest for a part of PL/pgSQL.
 
--- Replaces each long value of a row with a hash.
+-- Replaces each long value of a row with a hash. A document may be longer, because it is compared by its fields.
 CREATE FUNCTION pg_catalog.holdfast_shorten(columns json) RETURNS json LANGUAGE plpgsql STRICT AS $$
 BEGIN
   RETURN (
     SELECT json_object_agg(key, CASE
       WHEN octet_length(value::text) <= 1024 THEN value
+      WHEN octet_length(value::text) <= 65536 AND value::text ~ '^"?[[{]' THEN value
       ELSE to_json('#' || hashtextextended(value::text COLLATE "C", 0)) END)
     FROM json_each(columns));
 END $$;
@@ -20,6 +21,7 @@ END $$;
 CREATE FUNCTION pg_catalog.holdfast_report() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
   root oid := coalesce(pg_partition_root(TG_RELID), TG_RELID);
+  names text[] := (pg_identify_object_as_address('pg_class'::regclass, root, 0)).object_names;
   old_columns json;
   new_columns json;
 BEGIN
@@ -32,7 +34,7 @@ BEGIN
     new_columns := holdfast_shorten(new_columns);
   END IF;
   RAISE INFO USING ERRCODE = 'HF001', MESSAGE = encode(convert_to(json_build_object(
-    'table', (pg_identify_object_as_address('pg_class'::regclass, root, 0)).object_names[2],
+    'schema', nullif(names[1], 'public'), 'table', names[2],
     'change', TG_OP, 'key', TG_ARGV, 'old', old_columns, 'new', new_columns,
     'incomplete', nullif(current_setting('holdfast.rows_' || TG_RELID, true), '')::int >= 200
   )::text, 'UTF8'), 'base64');

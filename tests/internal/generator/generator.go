@@ -55,10 +55,24 @@ func Programs(seed uint64) iter.Seq[program.Spec] {
 	}
 }
 
+// SerialPrograms is like [Programs], but with --serial as the invariant, and with calls and payloads.
+func SerialPrograms(seed uint64) iter.Seq[program.Spec] {
+	return func(yield func(program.Spec) bool) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		for s := range Programs(seed) {
+			s.Invariant = program.Serial
+			s, _ = variant{draws: []string{"effect", "payload"}, lockInDatabase: s.LocksInDatabase()}.apply(r, s)
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}
+
 func family(r *rand.Rand, n int, bug string) []program.Spec {
 	var behavior variant
 	for _, d := range program.Dimensions {
-		if !d.Neutral && d.Name != "bug" {
+		if !d.Neutral && !slices.Contains([]string{"bug", "effect", "invariant"}, d.Name) {
 			behavior.draws = append(behavior.draws, d.Name)
 		}
 	}

@@ -17,11 +17,12 @@ type Verdict struct {
 	Unknown string
 }
 
-func (v Verdict) fails() bool { return len(v.Causes) > 0 }
+// Fails reports whether the test has found a bug.
+func (v Verdict) Fails() bool { return len(v.Causes) > 0 }
 
 func (v Verdict) String() string {
 	switch {
-	case v.fails():
+	case v.Fails():
 		return strings.Join(v.Causes, " ")
 	case v.Unknown != "":
 		return "unknown: " + v.Unknown
@@ -89,14 +90,14 @@ func (g *Grader) With(search func(program.Spec) Verdict) *Grader {
 
 // Grade compares a program's verdict with the known answer, and with the verdict of its base.
 func (g *Grader) Grade(s program.Spec) Result {
-	r := g.gradeAlone(s)
+	r := g.GradeAlone(s)
 	if r.Grade == Unconfirmed {
 		return r
 	}
-	base := g.gradeAlone(s.Base())
+	base := g.GradeAlone(s.Base())
 	switch {
 	case base.Grade == Unconfirmed:
-	case r.Verdict.fails() && base.Verdict.fails():
+	case r.Verdict.Fails() && base.Verdict.Fails():
 		r.Disagrees = !overlap(r.Verdict.Causes, base.Verdict.Causes)
 	default:
 		r.Disagrees = r.Grade != base.Grade
@@ -107,7 +108,8 @@ func (g *Grader) Grade(s program.Spec) Result {
 	return r
 }
 
-func (g *Grader) gradeAlone(s program.Spec) Result {
+// GradeAlone compares a program's verdict only with the known answer.
+func (g *Grader) GradeAlone(s program.Spec) Result {
 	if r, ok := g.results[s]; ok {
 		return r
 	}
@@ -135,11 +137,11 @@ func GradeOf(s program.Spec, v Verdict) Grade {
 	switch {
 	case v.Unknown != "":
 		return Unknown
-	case !hasBug && v.fails():
+	case !hasBug && v.Fails():
 		return Accused
 	case !hasBug:
 		return Right
-	case !v.fails():
+	case !v.Fails():
 		return FalsePass
 	case slices.ContainsFunc(v.Causes, func(cause string) bool { return !slices.Contains(truthful, cause) }):
 		return WrongCause
@@ -156,7 +158,7 @@ func overlap(a, b []string) bool {
 // Shrink returns a program with the same grade and causes, from which no single value can be left out.
 func (g *Grader) Shrink(r Result) Result {
 	for _, s := range simplifications(r.Spec) {
-		if s.Conflict() != "" || !slices.Equal(g.gradeAlone(s).Verdict.Causes, r.Verdict.Causes) {
+		if s.Conflict() != "" || !slices.Equal(g.GradeAlone(s).Verdict.Causes, r.Verdict.Causes) {
 			continue
 		}
 		if simpler := g.Grade(s); simpler.Grade == r.Grade {

@@ -23,7 +23,9 @@ import (
 
 // Servers describes how to reach the servers.
 type Servers struct {
-	DialRedis   func() (net.Conn, error)
+	DialRedis func() (net.Conn, error)
+	// Dial connects to any other service.
+	Dial        func(ctx context.Context, network, address string) (net.Conn, error)
 	DatabaseURL string
 }
 
@@ -74,12 +76,32 @@ func (h *host) closeDatabase() {
 
 func (h *host) Send(r program.Request) (reply string, err error) {
 	switch {
+	case r.IsCall:
+		return "", h.call(r.Vars.Value("$entry"))
 	case r.Statement != "":
 		return h.execute(r.Statement, r.Vars)
 	case r.Commands != "":
 		return h.pipeline(program.Expand(r.Commands, r.Vars.Value)...)
 	}
 	return h.pipeline(evalCommand(r))
+}
+
+// call makes one request on a connection of its own. An http.Client would send it from another goroutine.
+func (h *host) call(body string) error {
+	conn, err := h.Dial(context.Background(), "tcp", "journal.test:80")
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	const format = "POST /entries HTTP/1.1\r\nHost: journal.test\r\nContent-Length: %d\r\n\r\n%s"
+	if _, err := fmt.Fprintf(conn, format, len(body), body); err != nil {
+		return err
+	}
+	status, err := bufio.NewReader(conn).ReadString('\n')
+	if err == nil && !strings.HasPrefix(status, "HTTP/1.1 200") {
+		return errors.New(strings.TrimSpace(status))
+	}
+	return err
 }
 
 var variable = regexp.MustCompile(`\$[a-z]+`)

@@ -14,8 +14,10 @@ type balances struct{ a, b int64 }
 // store has the requests for the data. "@" stands for the name of an account.
 type store struct{ get, set, decrement, addEntry, countEntries string }
 
+const pushEntry = "RPUSH $keylog $entry"
+
 func redisStore(get, set, decrement string) store {
-	return store{get, set, decrement, "RPUSH $keylog done", "LLEN $keylog"}
+	return store{get, set, decrement, pushEntry, "LLEN $keylog"}
 }
 
 // stores has the values of the dimension "store".
@@ -40,6 +42,10 @@ func ForAccount(request, account string) string { return strings.ReplaceAll(requ
 // assignment returns the request that sets a balance.
 func (t *thread) assignment(account string, balance int64) string {
 	t.vars["$"+account] = decimal(balance)
+	canHoldText := t.Data == Redis && t.Store != "zset" && t.Work != "stock"
+	if t.Payload == "document" && canHoldText {
+		t.vars["$"+account] = fmt.Sprintf(`{"balance":%d,"change":%s}`, balance, payloads[t.Payload](t))
+	}
 	return ForAccount(t.store().set, account)
 }
 
@@ -55,6 +61,7 @@ func (t *thread) read() (balances, error) {
 // decide returns the writes, if there is anything to do.
 func (t *thread) decide(read balances) []string {
 	addEntry := t.store().addEntry
+	t.vars["$entry"] = payloads[t.Payload](t)
 	switch {
 	case t.Bug == unmarked:
 		return []string{addEntry}
@@ -68,15 +75,54 @@ func (t *thread) decide(read balances) []string {
 	return nil
 }
 
-// commit makes all writes or none. It is not safe to repeat.
-func (t *thread) commit(h *hold, writes []string) (err error) {
-	if t.Bug == tornWrite {
-		if _, err := t.do(writes[0]); err != nil {
-			return err
+// finish makes the writes, of which the first adds to the journal. A call cannot be a part of their transaction, so it
+// follows them, and is made at most once.
+func (t *thread) finish(h *hold, writes []string) error {
+	resending := func(step func() error) error {
+		err := step()
+		if err != nil && t.Bug == resend {
+			return step()
 		}
-		writes = writes[1:]
+		return err
+	}
+	addEntry := func() error {
+		_, err := t.do(writes[0])
+		return err
+	}
+	if t.Effect == Call {
+		addEntry = t.call
 	}
 	switch {
+	case t.Bug == tornWrite:
+		if err := addEntry(); err != nil {
+			return err
+		}
+		return t.commit(h, writes[1:])
+	case t.Effect != Call:
+		return resending(func() error { return t.commit(h, writes) })
+	}
+	if err := t.commit(h, writes[1:]); err != nil {
+		return err
+	}
+	t.report(Wrote)
+	if t.hasLost(h) {
+		return errLockLost
+	}
+	return resending(addEntry)
+}
+
+var errLockLost = errors.New("the lock is lost")
+
+func (t *thread) call() error {
+	t.vars["$entry"] = payloads[t.Payload](t)
+	_, err := t.Send(Request{Commands: pushEntry, IsCall: true, Vars: t.vars})
+	return err
+}
+
+// commit makes all writes or none. It is not safe to repeat.
+func (t *thread) commit(h *hold, writes []string) (err error) {
+	switch {
+	case len(writes) == 0:
 	case t.Data != Redis:
 		err = t.transact(h, writes)
 	case t.Commit == "lua":
@@ -91,7 +137,7 @@ func (t *thread) transact(h *hold, statements []string) error {
 	for _, statement := range slices.Concat([]string{Begin}, statements, []string{Commit}) {
 		if t.hasLost(h) {
 			t.bestEffort(Rollback)
-			return errors.New("the lock is lost")
+			return errLockLost
 		}
 		if _, err := t.do(statement); err != nil {
 			return err // the connection is closed, which ends the transaction
@@ -132,16 +178,21 @@ func (p *Process) Check(h Host) (err error) {
 			return err
 		}
 	}
-	count, err := t.query(t.store().countEntries)
+	journal := t.store()
+	if t.Effect == Call {
+		journal = stores[t.Store]
+	}
+	count, err := t.query(journal.countEntries)
 	if err != nil {
 		return err
 	}
 	entries, initial := Number(count), initialBalance[t.Work]
+	isRecorded := func(changes int64) bool { return entries == changes || (t.Effect == Call && entries < changes) }
 	holds := map[string]bool{
-		"counter":  read.a == entries,
+		"counter":  isRecorded(read.a),
 		"once":     entries <= 1,
-		"stock":    read.a >= 0 && read.a+entries == initial,
-		"transfer": read.a+read.b == initial && read.b == entries,
+		"stock":    read.a >= 0 && isRecorded(initial-read.a),
+		"transfer": read.a+read.b == initial && isRecorded(read.b),
 	}
 	if !holds[t.Work] {
 		return fmt.Errorf("a=%d b=%d journal=%d", read.a, read.b, entries)

@@ -30,7 +30,9 @@ type Request struct {
 	ByDigest bool
 	// Statement is SQL.
 	Statement string
-	Vars      Vars
+	// IsCall is true if Commands only stand for a call with the body $entry. The model runs them in its place.
+	IsCall bool
+	Vars   Vars
 }
 
 // Vars has the values of the words that begin with "$". A name that begins with "$key" is a key of Redis.
@@ -97,9 +99,12 @@ func (s Step) Accepts(reply string, vars Vars) bool {
 	}
 }
 
-// Number returns the number before the first colon of a reply, or 0 if there is none.
+// Number returns the number before the first colon of a reply, or the balance in a document, or else 0.
 func Number(reply string) int64 {
 	digits, _, _ := strings.Cut(reply, ":")
+	if rest, isDocument := strings.CutPrefix(reply, `{"balance":`); isDocument {
+		digits, _, _ = strings.Cut(rest, ",")
+	}
 	n, _ := strconv.ParseInt(digits, 10, 64)
 	return n
 }

@@ -173,10 +173,7 @@ func (t *thread) update(h *hold, read balances) (isDone bool, err error) {
 	if t.Bug == earlyRelease {
 		t.release(h)
 	}
-	err = t.commit(h, writes)
-	if err != nil && t.Bug == resend {
-		err = t.commit(h, writes)
-	}
+	err = t.finish(h, writes)
 	t.report(Wrote)
 	if err == nil && t.Marker != None && !t.hasLost(h) {
 		t.bestEffort(markers[t.Marker](t.ttl))

@@ -15,6 +15,7 @@ import (
 type Spec struct {
 	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker   string
 	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work string
+	Effect, Invariant, Payload                                   string
 }
 
 // Dimension is one way in which programs differ.
@@ -49,6 +50,15 @@ const (
 	Poller   = "poller"
 )
 
+// The values of the dimension "invariant" beside [None].
+const (
+	Check  = "check"
+	Serial = "serial"
+)
+
+// Call is the value of the dimension "effect" with which another service keeps the journal.
+const Call = "call"
+
 // The servers that can have the lock or the data.
 const (
 	Redis    = "redis"
@@ -60,7 +70,9 @@ var Dimensions = []Dimension{
 	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
 	{"commit", []string{"multi", "lua"}, false, func(s *Spec) *string { return &s.Commit }},
 	{"data", []string{Redis, Postgres}, true, func(s *Spec) *string { return &s.Data }},
+	{"effect", []string{"entry", Call}, false, func(s *Spec) *string { return &s.Effect }},
 	{"form", []string{Function, Command, Procfile, Sleeper, Poller}, true, func(s *Spec) *string { return &s.Form }},
+	{"invariant", []string{Check, Serial, None}, false, func(s *Spec) *string { return &s.Invariant }},
 	{"lease", []string{"5s", "1s", "1m", "10m"}, true, func(s *Spec) *string { return &s.Lease }},
 	{"length", []string{"short", "instant", "long"}, false, func(s *Spec) *string { return &s.Length }},
 	{"life", []string{Job, Endless, Service, Consumer}, true, func(s *Spec) *string { return &s.Life }},
@@ -68,6 +80,7 @@ var Dimensions = []Dimension{
 	{"marker", namesOf(markers, None), true, func(s *Spec) *string { return &s.Marker }},
 	{"name", []string{"lock:orders", "orders:busy", "tenant:42:owner"}, true, func(s *Spec) *string { return &s.Name }},
 	{"noise", namesOf(noises, None), true, func(s *Spec) *string { return &s.Noise }},
+	{"payload", namesOf(payloads, None), true, func(s *Spec) *string { return &s.Payload }},
 	{"renew", []string{None, "watchdog", "inline"}, false, func(s *Spec) *string { return &s.Renew }},
 	{"retry", []string{None, "once", "backoff"}, true, func(s *Spec) *string { return &s.Retry }},
 	{"script", []string{"text", "digest"}, true, func(s *Spec) *string { return &s.Script }},
@@ -169,6 +182,8 @@ func (s Spec) Conflict() string {
 		return "holdfast pauses a program that never ends for five minutes at most"
 	case s.Store == "marker" && (s.Work != "once" || s.Data != Redis):
 		return "a marker can only record in Redis that the work was done once"
+	case s.Effect == Call && s.Invariant == Check:
+		return "the check cannot read the journal of another service"
 	case l.endsWithSession && usesLease:
 		return "this lock has no lease"
 	case s.Retry != None && (l.endsWithSession || l.lacksToken):
@@ -206,3 +221,8 @@ func (s Spec) NeedsDatabase() bool { return s.Data != Redis || s.LocksInDatabase
 func (s Spec) LocksInDatabase() bool { return isSQL(locks[s.Lock].acquire.Test) }
 
 func (s Spec) verifies() bool { return s.Verify == "yes" }
+
+// LeavesHalfAnUpdate reports whether the only damage of the program's bug is a change that is made in part.
+func (s Spec) LeavesHalfAnUpdate() bool {
+	return s.Bug == tornWrite && (s.Work == "counter" || s.Work == "transfer")
+}

@@ -51,7 +51,7 @@ const (
 	SelectBalance    = "SELECT balance FROM accounts WHERE name = '@'"
 	SetBalance       = "UPDATE accounts SET balance = $@ WHERE name = '@'"
 	DecrementBalance = "UPDATE accounts SET balance = balance - 1 WHERE name = '@'"
-	AddEntry         = "INSERT INTO journal (entry) VALUES ('done')"
+	AddEntry         = "INSERT INTO journal (entry) VALUES ($entry)"
 	CountEntries     = "SELECT count(*) FROM journal"
 )
 

@@ -45,7 +45,10 @@ func run(args []string) error {
 		defer stop()
 	}
 	p := client.NewProcess(ctx, spec, worker)
-	servers := client.Servers{DialRedis: dialRedis, DatabaseURL: os.Getenv("DATABASE_URL") + "?sslmode=disable"}
+	servers := client.Servers{
+		DialRedis: dialRedis, Dial: new(net.Dialer).DialContext,
+		DatabaseURL: os.Getenv("DATABASE_URL") + "?sslmode=disable",
+	}
 	address := net.JoinHostPort("127.0.0.1", os.Getenv("PORT"))
 	switch action {
 	case "run":

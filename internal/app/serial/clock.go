@@ -1,0 +1,133 @@
+package serial
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// What a program does without any request or job, such as a heartbeat or a line about reconnecting, is no effect. It
+// happens more often in a longer run, and with more replicas.
+
+// series are the events of a run that have one kind of item, or one kind of write, by their worker.
+type series map[int][]int
+
+func (s series) add(r result, event int) {
+	worker := r.Events[event].Worker
+	if events := s[worker]; len(events) == 0 || events[len(events)-1] != event {
+		s[worker] = append(events, event)
+	}
+}
+
+// isByClock reports whether a series needs no request and no job. isUniform is true if all its items are the same.
+func (r reference) isByClock(s series, isUniform bool) bool {
+	if hasIdleReplica := len(s) > len(r.order); hasIdleReplica && r.Profile.Workload.Serves() {
+		return true
+	}
+	for worker, events := range s {
+		isUnprompted := r.KeepsRunning(worker) && !r.isPrompted(-1, events[0]) && !r.isPrompt(events[0])
+		if isUnprompted || r.ticksUntilEnd(events) || (isUniform && r.ticksBesideWork(events)) {
+			return true
+		}
+	}
+	return false
+}
+
+// isPrompt reports whether an event may give its worker something to do.
+func (r result) isPrompt(event int) bool {
+	e := &r.Events[event]
+	asks := e.IsRequest() && (e.Kind != trace.Redis || !e.Got(trace.OK) || r.TouchesLock(event))
+	isEffect := e.Kind.IsCall() && e.Write
+	return e.Kind == trace.Received || (asks && !isEffect && !e.Got(trace.False|trace.Unchanged))
+}
+
+// isPrompted reports whether the worker of an event has had a prompt since an earlier event.
+func (r result) isPrompted(since, event int) bool {
+	for i := since + 1; i < event; i++ {
+		e := &r.Events[i]
+		findsNoMarker := e.Does(trace.Read|trace.Select) && e.End()+minPeriod > r.Events[event].At
+		if e.Worker == r.Events[event].Worker && (r.isPrompt(i) || findsNoMarker) {
+			return true
+		}
+	}
+	return false
+}
+
+// minPeriod is the least time between two ticks.
+const minPeriod = 50 * time.Millisecond
+
+// lastGap returns the time between the last two events, or 0.
+func (r result) lastGap(events []int) time.Duration {
+	if len(events) < 2 {
+		return 0
+	}
+	return r.Events[events[len(events)-1]].At - r.Events[events[len(events)-2]].At
+}
+
+// ticksUntilEnd reports whether a worker that has nothing left to do goes on with a series until it is stopped.
+func (r result) ticksUntilEnd(events []int) bool {
+	gap := r.lastGap(events)
+	if gap < minPeriod {
+		return false
+	}
+	previous, last := events[len(events)-2], events[len(events)-1]
+	worker, overdue := r.Events[last].Worker, r.Events[last].At+gap+gap/2
+	if r.Profile.Workload.Serves() {
+		answered := r.Exit(worker).At
+		end := min(r.Stop, answered+cmp.Or(r.Profile.Silence, trace.DefaultSilence))
+		return r.Events[last].At > answered && overdue >= end
+	}
+	isIdle := !r.IsLocked(last) && !r.isPrompted(previous, last)
+	return r.KeepsRunning(worker) && isIdle && overdue >= r.Exit(worker).At
+}
+
+// ticksBesideWork reports whether a series has a steady period that does not depend on its worker's requests.
+func (r result) ticksBesideWork(events []int) bool {
+	gap := r.lastGap(events)
+	if gap < minPeriod || (gap-r.lastGap(events[:len(events)-1])).Abs() > gap/10 {
+		return false
+	}
+	previous, last := events[len(events)-2], &r.Events[events[len(events)-1]]
+	if !last.IsRequest() { // a line has no thread
+		isWork := func(e trace.Event) bool { return e.Worker == last.Worker && e.Write && e.Kind != trace.Redis }
+		return !slices.ContainsFunc(r.Events[previous:events[len(events)-1]], isWork)
+	}
+	isOtherRequest := func(e *trace.Event) bool { return e.Worker == last.Worker && e.IsRequest() && e.Site != last.Site }
+	sharesThread := r.Any(func(e *trace.Event) bool { return isOtherRequest(e) && e.Thread == last.Thread })
+	return r.Any(isOtherRequest) && !sharesThread
+}
+
+// learnClock finds what happens by the clock, and what still happens at the end of the longest run.
+func (m *Model) learnClock(r reference) {
+	isLate := func(event int) bool {
+		return m.loops && r.length == m.longest && r.Events[event].At > m.longest-m.window
+	}
+	for shape, items := range r.items {
+		if items[0].isData() || items[0].Kind == trace.StatusItem {
+			continue
+		}
+		s := series{}
+		for _, it := range items {
+			s.add(r.result, it.Event)
+		}
+		isUniform := len(m.mostRepeated(r.result, items)) == len(items)
+		m.byClock[shape] = m.byClock[shape] || r.isByClock(s, isUniform)
+		m.recurring[shape] = m.recurring[shape] || isLate(items[len(items)-1].Event)
+	}
+	writes := map[string]series{}
+	for _, w := range r.writes {
+		if writes[w.kind()] == nil {
+			writes[w.kind()] = series{}
+		}
+		writes[w.kind()].add(r.result, w.event)
+		m.recurring[w.object] = m.recurring[w.object] || isLate(w.event)
+	}
+	for kind, s := range writes {
+		m.byClock[kind] = m.byClock[kind] || r.isByClock(s, true)
+	}
+}
+
+// recurs reports whether a longer run has more items like this one, or more writes of it.
+func (m *Model) recurs(it item) bool { return m.recurring[cmp.Or(it.object, it.shape)] }

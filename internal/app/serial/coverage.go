@@ -1,0 +1,115 @@
+package serial
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Compared describes all that the model judges.
+func (m *Model) Compared() (names []string) {
+	for _, shape := range m.shapes() {
+		if m.isCounted(shape) {
+			names = appendNew(names, describe(m.work[shape].item))
+		}
+	}
+	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
+		if m.isInspected(object) {
+			names = appendNew(names, describe(m.examplesOf(object)[0]))
+		}
+	}
+	return names
+}
+
+func appendNew(names []string, name string) []string {
+	if slices.Contains(names, name) {
+		return names
+	}
+	return append(names, name)
+}
+
+// examplesOf returns the items of an object in the first serial run that has any.
+func (m *Model) examplesOf(object string) []item {
+	for _, r := range m.runs {
+		if items := r.itemsOf(object); len(items) > 0 {
+			return items
+		}
+	}
+	return nil
+}
+
+// canMultiply reports whether repeated work would leave a further item, and not replace this one.
+func (m *Model) canMultiply(it item) bool {
+	isNewName := func(v value) bool {
+		at := position{it.group, v.name}
+		return !strings.Contains(v.name, fieldSeparator) && (m.varies(at, v.text) || !m.isConstant(at))
+	}
+	return !it.isData() || it.IsElement || slices.ContainsFunc(it.values, isNewName)
+}
+
+// isCounted reports whether an item too many would fail a run.
+func (m *Model) isCounted(shape string) bool {
+	return m.canMultiply(m.work[shape].item) && len(m.measuresOf(shape)) > 0
+}
+
+// isInspected reports whether a wrong value in an object would fail a run.
+func (m *Model) isInspected(object string) bool {
+	items, o := m.examplesOf(object), m.objects[object]
+	switch {
+	case len(items) == 0, items[0].Expires && o.guard != protected:
+		return false
+	case m.recurring[object]:
+		_, hasTrend := m.compareTrend(m.runs[0].result, object)
+		return hasTrend && o.isRead
+	case m.accumulates(object):
+		return o.isRead || o.guard != unguarded
+	}
+	hasAmount := len(m.totals(m.runs[0].result, object)) > 1
+	return o.guard == protected && (hasAmount || (m.comparesContents() && !m.hasAccidents(items)))
+}
+
+// Unread returns the names of the keys, files and tables that the protected work changes, and that cannot be read.
+func (m *Model) Unread() []string { return m.unread }
+
+// Unlimited describes the protected work that serial runs repeat themselves, so that nothing shows a duplicate.
+func (m *Model) Unlimited() (names []string) {
+	isBlind := m.remembersNothing()
+	for _, shape := range m.shapes() {
+		e := m.work[shape]
+		if !e.isSubstantial() {
+			continue
+		}
+		isHousekeeping := m.hasArrivals() && !e.isLocked
+		grows := m.canMultiply(e.item) || m.accumulates(e.object)
+		isCompared := m.isCounted(shape) || (e.isData() && m.isInspected(e.object))
+		isEndless := m.recurs(e.item) && !isHousekeeping && grows && !isCompared
+		if isEndless || (isBlind && e.isLocked && m.isRepeatedByAll(shape)) {
+			names = appendNew(names, describe(e.item))
+		}
+	}
+	return names
+}
+
+// isSubstantial reports whether an effect is protected work, and more than a report or a cache.
+func (e effect) isSubstantial() bool {
+	return e.guard == protected && !e.Expires && (e.isData() || e.Kind == trace.CallItem)
+}
+
+// isRepeatedByAll reports whether every worker of a serial run has the very same effect.
+func (m *Model) isRepeatedByAll(shape string) bool {
+	count := counting(shape, m.mostRepeated)
+	return greatest(m.runs, count) >= m.workers*max(greatest(m.singles(), count), 1)
+}
+
+// remembersNothing reports whether no holder reads lasting data that the work changes. Such a lock can only keep
+// workers from doing the same thing at the same time, which no result shows.
+func (m *Model) remembersNothing() bool {
+	for _, e := range m.work {
+		if e.isData() && !e.Expires && m.objects[e.object].isRead {
+			return false
+		}
+	}
+	return m.hasArrivals()
+}

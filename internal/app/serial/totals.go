@@ -1,0 +1,94 @@
+package serial
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/text"
+)
+
+// Amounts can be judged without a serial run that has made the same writes.
+
+// itemCount is the position of the number of an object's items among its totals.
+var itemCount position
+
+// totals returns the sum of each field of an object that has only a number, and that is no accident.
+func (m *Model) totals(r result, object string) map[position]float64 {
+	sums := map[position]float64{}
+	for _, it := range r.itemsOf(object) {
+		sums[itemCount]++
+		for _, v := range it.values {
+			at := position{it.group, v.name}
+			number, err := strconv.ParseFloat(v.text, 64)
+			if err == nil && v.isWhole && !m.varies(at, v.text) && !m.namesWorker[at] {
+				sums[at] += number
+			}
+		}
+	}
+	return sums
+}
+
+// differ allows for the rounding of decimal fractions.
+func differ(a, b float64) bool { return math.Abs(a-b) > 1e-6 }
+
+// repeatedUpdate judges an object that a run has written more often than a peer. It is wrong if each write adds to an
+// amount. An amount that only counts the writes may be a number of attempts, and writes from several sites may be the
+// steps of work that was begun again.
+func (m *Model) repeatedUpdate(r result, object string, peer reference) *difference {
+	writes := r.writesTo(object)
+	isBlind := func(w write) bool { return !w.adds && !r.followsRead(w) && !r.Events[w.event].Does(trace.Script) }
+	if len(slices.Compact(r.sitesOf(object))) > 1 || slices.ContainsFunc(writes, isBlind) {
+		return nil
+	}
+	surplus, want := float64(len(writes)-len(peer.writesTo(object))), m.totals(peer.result, object)
+	got := m.totals(r, object)
+	if got[itemCount] != want[itemCount] { // the counts of the items have been compared
+		return nil
+	}
+	var doubt *difference
+	for at, total := range got {
+		switch {
+		case !differ(total, want[at]):
+		case total < want[at] || total > want[at]+surplus:
+			return r.wrongContents(object, peer)
+		default:
+			doubt = undecided(r.itemsOf(object), "a run has counted further in %s than any serial run, "+
+				"which is harmless only if it counts attempts")
+		}
+	}
+	return doubt
+}
+
+// compareTrend compares the totals of an object that each write changes by the same amount in all serial runs. It
+// reports false if the object has no such total.
+func (m *Model) compareTrend(r result, object string) (_ *difference, isKnown bool) {
+	alone, count := m.runs[0].result, countWrites(object)
+	busiest := slices.MaxFunc(m.runs, func(a, b reference) int { return count(a.result) - count(b.result) })
+	sites := slices.Compact(slices.Concat(r.sitesOf(object), busiest.sitesOf(object)))
+	if len(sites) > 1 || count(busiest.result) == count(alone) {
+		return nil, false
+	}
+	first, last := m.totals(alone, object), m.totals(busiest.result, object)
+	for at := range first {
+		step := (last[at] - first[at]) / float64(count(busiest.result)-count(alone))
+		deviates := func(s result) bool {
+			return differ(m.totals(s, object)[at], first[at]+step*float64(count(s)-count(alone)))
+		}
+		isUneven := func(s reference) bool { return count(s.result) > 0 && deviates(s.result) }
+		isAverage := differ(100*step, math.Round(100*step))
+		if step == 0 || isAverage || slices.ContainsFunc(m.runs, isUneven) {
+			continue
+		}
+		if deviates(r) {
+			got := r.itemsOf(object)
+			message := fmt.Sprintf("%s leave %q; with one worker at a time, each write changes that by the same amount",
+				text.Count(count(r), "write"), got[0].Shown)
+			return &difference{message: message, items: got}, true
+		}
+		isKnown = true
+	}
+	return nil, isKnown
+}

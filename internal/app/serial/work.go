@@ -1,0 +1,195 @@
+package serial
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// guard is why an effect is taken for work, and not for a statistic or a log.
+type guard int
+
+const (
+	// unguarded is what every worker does before it asks for its lock.
+	unguarded guard = iota
+	// gated comes before the lock too, but some check keeps later workers from repeating it.
+	gated
+	// protected comes under a lock or after it, or in a program without any lock.
+	protected
+)
+
+// effect is a shape of items that is counted.
+type effect struct {
+	// item is an example.
+	item
+	guard guard
+	// announces is true for a line that comes before some of the work.
+	announces bool
+	// isLocked is true if the effect occurs under a lock.
+	isLocked bool
+}
+
+// object is a kind of key, file or table that the workers change.
+type object struct {
+	guard guard
+	// isLocked is true if a write is made under a lock, and isRead if a write follows its worker's read.
+	isLocked, isRead bool
+}
+
+// learnWork selects what is compared. It is what a worker does alone, because a later worker may only report that the
+// work is done. Among several request commands, one may have work only after another.
+func (m *Model) learnWork() {
+	for _, r := range m.runs {
+		m.learnClock(r)
+		m.learnLocks(r)
+	}
+	for _, r := range m.runs {
+		if len(r.order) == 1 || m.profile.Commands > 1 {
+			m.learnObjects(r)
+			m.learnEffects(r)
+		}
+	}
+}
+
+func (m *Model) learnLocks(r reference) {
+	for _, h := range r.Holds {
+		if !r.IsBrokersOwn(h.Acquire) {
+			m.takesLock[r.ProgramOf(h.Worker)] = true
+		}
+	}
+}
+
+// guardOf returns the guard of an event. count returns the number of such events in a run.
+func (m *Model) guardOf(r reference, event int, count func(result) int) guard {
+	if !m.takesLock[r.ProgramOf(r.Events[event].Worker)] || r.latestHold(event) != nil {
+		return protected
+	}
+	if greatest(m.runs, count) == greatest(m.singles(), count) {
+		return gated
+	}
+	return unguarded
+}
+
+// isStartup reports whether several programs do something before their first request.
+func (r result) isStartup(event int) bool {
+	e := &r.Events[event]
+	return e.IsStartup() || (len(r.Senders) > 0 && e.At < plan.Warmup && r.KeepsRunning(e.Worker))
+}
+
+// learnObjects adds the data that a run changes. What is left in a queue depends on when the run is stopped.
+func (m *Model) learnObjects(r reference) {
+	isQueue := map[string]bool{}
+	for _, a := range r.Accesses {
+		isQueue[a.Key.Name] = isQueue[a.Key.Name] || (m.loops && a.Verb.Has(trace.Take))
+	}
+	for _, w := range r.writes {
+		isExempt := matchesAny(m.ignored, w.name) ||
+			(r.Events[w.event].Kind.IsSQL() && matchesAny(m.ignored, strings.ToLower(w.target)))
+		if isExempt || isQueue[w.target] || m.byClock[w.kind()] || r.isStartup(w.event) {
+			continue
+		}
+		guard := m.guardOf(r, w.event, countWrites(w.object))
+		if w.isUnread {
+			if guard == protected && !slices.Contains(m.unread, w.name) {
+				m.unread = append(m.unread, w.name)
+			}
+			continue
+		}
+		known := cmp.Or(m.objects[w.object], &object{})
+		m.objects[w.object] = &object{
+			guard:    max(known.guard, guard),
+			isLocked: known.isLocked || r.IsLocked(w.event),
+			isRead:   known.isRead || r.followsRead(w),
+		}
+	}
+}
+
+func countWrites(object string) func(result) int {
+	return func(r result) int { return len(r.writesTo(object)) }
+}
+
+// learnEffects adds the items of a run's work.
+func (m *Model) learnEffects(r reference) {
+	for _, it := range r.all {
+		found, isWork := m.effectOf(r, it)
+		if !isWork {
+			continue
+		}
+		if known, isKnown := m.work[it.shape]; isKnown {
+			found = effect{
+				item: known.item, guard: max(known.guard, found.guard),
+				announces: known.announces || found.announces, isLocked: known.isLocked || found.isLocked,
+			}
+		}
+		m.work[it.shape] = found
+	}
+}
+
+// effectOf reports whether an item is work. Without a lock, nothing shows which lines report the work.
+func (m *Model) effectOf(r reference, it item) (e effect, isWork bool) {
+	if it.isData() {
+		o := cmp.Or(m.objects[it.object], &object{})
+		return effect{item: it, guard: o.guard, isLocked: o.isLocked}, o.guard != unguarded
+	}
+	e = effect{item: it, guard: protected, isLocked: r.IsLocked(it.Event)}
+	switch {
+	case m.byClock[it.shape], r.isStartup(it.Event):
+		return e, false
+	case it.Kind == trace.CallItem:
+		method, _, _ := strings.Cut(it.Shown, " ")
+		e.guard = m.guardOf(r, it.Event, counting(it.shape, all))
+		return e, method != http.MethodPut && method != http.MethodDelete
+	case len(r.order) > 1:
+		return e, false
+	case it.Kind == trace.LineItem:
+		e.announces = r.precedesWork(it.Event)
+		return e, r.reportsWork(it.Event)
+	}
+	return e, true
+}
+
+// latestHold returns the last hold that the user's code in a worker has begun before one of its events, or nil.
+func (r result) latestHold(event int) (latest *facts.Hold) {
+	for _, h := range r.Holds {
+		if h.Worker == r.Events[event].Worker && h.Acquire < event && !r.IsBrokersOwn(h.Acquire) {
+			latest = h
+		}
+	}
+	return latest
+}
+
+// reportsWork reports whether a line is printed under a lock, or after it and before a queue library takes over.
+func (r result) reportsWork(line int) bool {
+	h := r.latestHold(line)
+	if h == nil || (h.Ending == facts.Released && r.IsDuring(h, line)) {
+		return h != nil
+	}
+	if r.Profile.Workload.Serves() && r.Events[line].At > max(h.To, r.Exit(h.Worker).At)+time.Second {
+		return false // the request is over
+	}
+	for i := h.Acquire + 1; i < line; i++ {
+		e := &r.Events[i]
+		if e.Worker == h.Worker && e.Thread == r.Events[h.Acquire].Thread && r.IsBrokersOwn(i) && !r.TouchesLock(i) {
+			return false
+		}
+	}
+	return true
+}
+
+// precedesWork reports whether a worker writes or calls after a line, before its hold ends.
+func (r result) precedesWork(line int) bool {
+	return slices.ContainsFunc(r.HeldAt(line), func(h *facts.Hold) bool {
+		for i := line + 1; i < len(r.Events) && r.Events[i].At <= h.To; i++ {
+			if r.IsDuring(h, i) && r.Events[i].IsRequest() && r.IsWork(i) {
+				return true
+			}
+		}
+		return false
+	})
+}
