@@ -81,10 +81,12 @@ func (n *planner) delay(p point, l length) time.Duration {
 		slack = min(p.slack()*9/10, max(minLongPause, h.TTL/10))
 	}
 	beyond += n.workload().workTime
+	longest := plan.MaxDelay
 	if len(n.profile.Locks) == 0 {
 		slack, beyond = n.delaysWithoutLock()
 	} else if l == short && p.racesOutsideLock() {
 		slack = max(slack, p.rivalsTurn())
+		longest = max(longest, min(p.rivalsTurn(), n.workload().longestPause))
 	}
 	if p.holdsBackChange() && !p.holdsLease() { // a program that polls must see the rival's commit first
 		slack = max(slack, min(n.period*11/10+time.Second/2, n.workload().longestPause/2))
@@ -93,7 +95,7 @@ func (n *planner) delay(p point, l length) time.Duration {
 	case l == long:
 		return min(beyond, plan.MaxTime/4).Round(time.Millisecond)
 	case l == short:
-		return min(slack, plan.MaxDelay).Round(time.Millisecond)
+		return min(slack, longest).Round(time.Millisecond)
 	case slack > 2*trace.BriefPause:
 		return trace.BriefPause
 	}
