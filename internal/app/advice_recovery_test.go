@@ -75,3 +75,21 @@ func consumes(n node) {
 		}
 	}
 }
+
+// sharesExpiryOfPermits lets two workers in at a time.
+func sharesExpiryOfPermits(n node) {
+	const take = `if redis.call("zcard", KEYS[1]) >= 2 then return 0 end
+		redis.call("zadd", KEYS[1], ARGV[2], ARGV[1]) redis.call("pexpire", KEYS[1], 2000) return 1`
+	now := time.Now().UnixMilli()
+	if n.fixed {
+		n.do("ZREMRANGEBYSCORE", "permits", 0, now-2000)
+	}
+	if n.do("EVAL", take, 1, "permits", n.id, now) == "0" {
+		return
+	}
+	time.Sleep(shortWork)
+	n.do("SADD", "done", n.id)
+	n.do("ZREM", "permits", n.id)
+}
+
+func (n node) onlyWorkersAreDone() bool { return n.do("SISMEMBER", "done", 0) == "0" }

@@ -75,7 +75,8 @@ func TestFixedSerialPrograms(test *testing.T) {
 	var specs []program.Spec
 	draws := 0
 	for s := range generator.SerialPrograms(fixedSeed) {
-		if draws++; draws > programs*stride {
+		draws++
+		if draws > programs*stride {
 			break
 		}
 		if draws%stride == 0 {

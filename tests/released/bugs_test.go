@@ -220,6 +220,6 @@ var bugs = []bug{
 		what:      "A semaphore with several permits lacks a killed holder's permit for as long as it stays in use",
 		libraries: libraries{pip: "redis-rate-limiters==0.3.0 redis==4.6.0 pydantic==1.10.27 typing-extensions==4.16.0"},
 		args:      []string{"--once", `printed label \d+`, "--", "python3", "job.py"},
-		missed:    "the recovery check only asks whether one later worker gets through",
+		cause:     "kept-out",
 	},
 }

@@ -78,15 +78,20 @@ The last three are locks, which have no quick search.
 
 holdfast can run and judge these, but no search has been seen to reach them. They do not count as found.
 
-%s
-## Missed
-
-%s`,
+%s%s`,
 		productTables(), count(),
 		table(where(bug.isFoundQuickly)),
 		table(where(func(b bug) bool { return b.isFound() && !b.isFoundQuickly() })),
 		table(where(func(b bug) bool { return b.needsHelp })),
-		table(where(func(b bug) bool { return b.missed != "" })))
+		missedSection())
+}
+
+func missedSection() string {
+	missed := where(func(b bug) bool { return b.missed != "" })
+	if len(missed) == 0 {
+		return ""
+	}
+	return "\n## Missed\n\n" + table(missed)
 }
 
 func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }

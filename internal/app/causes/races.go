@@ -17,9 +17,10 @@ import (
 //	w2      read                  acquire  write
 func staleRead(f *facts.Facts) *Evidence {
 	_, duplicate := f.Duplicate()
-	for _, uses := range f.Data() {
+	for _, all := range f.Data() {
 		for _, h := range f.Holds {
-			action := firstAction(f, h, uses, duplicate)
+			uses := withoutBlindQueries(f, h, all)
+			action := firstAction(f, h, uses, repeatedWork(f, h, duplicate))
 			before := slices.DeleteFunc(slices.Clone(uses), func(u facts.Use) bool {
 				return u.Event >= action || (u.Event == h.Acquire && u.Reads)
 			})
@@ -42,6 +43,39 @@ func staleRead(f *facts.Facts) *Evidence {
 		}
 	}
 	return nil
+}
+
+// withoutBlindQueries leaves out the queries that cannot have brought a holder up to date. They ask for a part of the
+// table that has not changed, as the equal answer to a rival shows. Equal answers from an old snapshot have another
+// cause.
+func withoutBlindQueries(f *facts.Facts, h *facts.Hold, uses facts.Data) facts.Data {
+	var blind []*trace.Event
+	for i, query := range uses {
+		isHoldersQuery := query.Table != "" && query.Reads && f.IsDuring(h, query.Event)
+		if e := &f.Events[query.Event]; isHoldersQuery && missedWrite(f, uses[:i], e, -1) >= 0 {
+			blind = append(blind, e)
+		}
+	}
+	if blind == nil || oldSnapshot(f) != nil {
+		return uses
+	}
+	return slices.DeleteFunc(slices.Clone(uses), func(u facts.Use) bool {
+		return slices.ContainsFunc(blind, f.Events[u.Event].Equals)
+	})
+}
+
+// repeatedWork returns the event at which a holder does what another worker has done, or -1. Without a duplicate, that
+// is the holder's first use of the checked data, if it equals an earlier write.
+func repeatedWork(f *facts.Facts, h *facts.Hold, duplicate int) int {
+	for i := h.Acquire + 1; duplicate < 0 && i < len(f.Events); i++ {
+		if own := &f.Events[i]; f.IsDuring(h, i) && f.IsChecked(i) {
+			if first := f.Find(own.Equals); own.Write && f.Events[first].Worker != h.Worker {
+				return i
+			}
+			break
+		}
+	}
+	return duplicate
 }
 
 // useAt returns the use of some data by an event, or the zero value.

@@ -95,7 +95,8 @@ func writeResent(f *facts.Facts) *Evidence {
 		return nil
 	}
 	lost := &f.Events[fault.Event]
-	if !lost.Write || lost.InTransaction || lost.Does(trace.Idempotent) { // a transaction ends with its connection
+	// A transaction ends with its connection, and a second request to a queue asks for another job.
+	if !lost.Write || lost.InTransaction || lost.Does(trace.Idempotent|trace.Take) {
 		return nil
 	}
 	for i := fault.Event + 1; i < len(f.Events); i++ {
@@ -104,7 +105,8 @@ func writeResent(f *facts.Facts) *Evidence {
 		if e.Worker != lost.Worker || !e.Write || isBackground {
 			continue
 		}
-		if lost.Kind.IsCall() && releasesBetween(f, fault.Event, i) { // this is new work, and no retry of the call
+		mayBeNewWork := lost.Kind.IsCall() || f.KeepsRunning(e.Worker)
+		if mayBeNewWork && releasesBetween(f, fault.Event, i) {
 			break
 		}
 		if e.Equals(lost) && repeatsTransaction(f, fault.Event, i) {

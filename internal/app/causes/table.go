@@ -10,6 +10,7 @@ import (
 const (
 	NeverExpires      ID = "never-expires"
 	NeverRecovers     ID = "never-recovers"
+	KeptOut           ID = "kept-out"
 	WaitsForever      ID = "waits-forever"
 	Failover          ID = "failover"
 	ClockAhead        ID = "clock-ahead"
@@ -116,6 +117,12 @@ var table = []Cause{
 			when(notBroken, foreignExtension), despiteLimit(foreignExtension),
 			refines(LossIgnored, foreignExtension), refines(Interrupted, foreignExtension),
 		},
+	},
+	{
+		ID: KeptOut, Severity: checks.Bug,
+		Title: "a dead worker's share of a lock stays taken while others use the lock",
+		Fix:   "Give each holder a deadline of its own, and remove the holders whose deadline has passed.",
+		rules: []rule{when(notBroken, withAllLocks(deadHoldRefuses)), when(notBroken, permitStaysLost)},
 	},
 	{
 		ID: LossIgnored, Severity: checks.Bug,
@@ -293,13 +300,26 @@ var table = []Cause{
 		rules: []rule{refines(Race, neverReleased)},
 	},
 	{
+		ID: "claim-ignored", Severity: checks.Bug,
+		Title: "a worker does the work although its claim has failed",
+		Fix:   "Do the work only if the reply shows that this write has changed something.",
+		rules: []rule{refines(Race, claimIgnored), refines(Interrupted, claimIgnored)},
+	},
+	{
+		ID: "queued-before-commit", Severity: checks.Bug,
+		Title: "a job is queued before its transaction is committed",
+		Fix:   "Queue the job after the commit, or store it in a table in the same transaction.",
+		rules: []rule{refines(Race, queuedBeforeCommit), refines(Interrupted, queuedBeforeCommit)},
+	},
+	{
 		ID: "no-common-lock", Severity: checks.Bug,
 		Title: "workers change the same data without a common lock",
 		Fix:   "Make sure that this path takes a lock that all workers share." + notInMemory,
 		FixIn: map[Store]string{
 			Redis: "Make sure that this path takes the lock, and that the lock is in Redis." + notInMemory,
 			Database: "Read and write in one transaction that first takes a lock of the database: " +
-				"SELECT FOR UPDATE if the row exists, or else an advisory lock." + notInMemory,
+				"SELECT FOR UPDATE if the row exists, or else an advisory lock. " +
+				"Or use SERIALIZABLE, and repeat a transaction that fails." + notInMemory,
 			Files: "Before the read, lock a file that all workers share, as flock does." + notInMemory,
 		},
 		rules: []rule{refines(Race, updateWithoutLock)},
@@ -309,6 +329,13 @@ var table = []Cause{
 		Title: "an acquire that is sent again finds its own lock taken",
 		Fix:   "After an error, compare the lock's token with your own before giving up.",
 		rules: []rule{refines(Interrupted, retryMeetsOwnLock)},
+	},
+	{
+		ID: "job-lost", Severity: checks.Bug,
+		Title: "a job is lost",
+		Fix: "Keep a record of the job until its work is done, and run unfinished jobs again. " +
+			"Create that record in one atomic step with the change that calls for the job.",
+		rules: []rule{refines(Interrupted, takenJobLost), refines(Interrupted, unqueuedJobLost)},
 	},
 	{
 		ID: "write-resent", Severity: checks.Bug,

@@ -27,8 +27,10 @@ func unexplained(f *facts.Facts) *Evidence {
 	}
 	if s := f.DelayedSweep(); s != nil {
 		read, write := &f.Events[s.Read], &f.Events[s.Write]
-		evidence := at(s.Write, "w%d looked for abandoned claims at %.3fs%s, and acted on what it had found at %.3fs.",
-			read.Worker, read.At.Seconds(), place(f, s.Read), write.At.Seconds())
+		evidence := at(s.Write,
+			"w%d looked for abandoned claims at %.3fs%s, and acted on what it had found at %.3fs%s.",
+			read.Worker, read.At.Seconds(), innermostPlace(f, s.Read), write.At.Seconds(),
+			innermostPlace(f, s.Write))
 		evidence.Conflicting = []int{s.Read}
 		return evidence
 	}
@@ -85,11 +87,10 @@ func withConflict(f *facts.Facts, culprit int, summary string) *Evidence {
 		verb := "wrote"
 		if use.Reads {
 			verb = "read"
-		} else if use.Futile {
-			verb = "tried to write"
 		}
 		when := f.Events[use.Event].At.Seconds()
-		steps = append(steps, fmt.Sprintf("%s %s it at %.3fs%s", f.Who(use.Event), verb, when, place(f, use.Event)))
+		where := innermostPlace(f, use.Event)
+		steps = append(steps, fmt.Sprintf("%s %s it at %.3fs%s", f.Who(use.Event), verb, when, where))
 		evidence.Related = append(evidence.Related, use.Event)
 	}
 	if len(steps) > 0 {
@@ -97,4 +98,13 @@ func withConflict(f *facts.Facts, culprit int, summary string) *Evidence {
 		evidence.Summary = strings.TrimSpace(summary + " " + conflict)
 	}
 	return evidence
+}
+
+// innermostPlace is like [place], but also names the line of an installed package, which may be where the bug is.
+func innermostPlace(f *facts.Facts, event int) citation {
+	e := &f.Events[event]
+	if e.Line == "" || e.PackageLine == "" {
+		return citation{event, e.Line + e.PackageLine}
+	}
+	return citation{event, e.PackageLine + ", called from " + e.Line}
 }

@@ -150,6 +150,9 @@ func (f *Facts) usesOfAccesses() []Use {
 		latest[a.Location] = a
 		reads := a.Verb.Has(trace.Read)
 		uses[i] = Use{Event: a.Event, Reads: reads, Writes: !reads, Conditional: a.Exclusive}
+		if a.ByWorker() && (f.ChangesNothing(a.Event) || (a.Exclusive && f.Events[a.Event].Got(trace.False))) {
+			uses[i].Writes, uses[i].Futile = false, true
+		}
 		if !a.ByWorker() || !a.Verb.Has(trace.Script) {
 			continue
 		}
@@ -219,6 +222,7 @@ func (f *Facts) Conflict() (best []Use) {
 	}
 	unrelated := f.UnrelatedRequests()
 	for _, uses := range f.Data() {
+		uses = slices.DeleteFunc(slices.Clone(uses), func(u Use) bool { return u.Futile })
 		for i := 1; i < len(uses); i++ {
 			a, b := uses[i-1], uses[i]
 			if f.workerOf(a) != f.workerOf(b) && (a.Writes || b.Writes) && !unrelated[a.Event] {

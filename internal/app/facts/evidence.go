@@ -34,8 +34,9 @@ func (f *Facts) TakesLock() bool {
 	return len(f.Holds) > 0 || f.Any(func(e *trace.Event) bool { return e.Does(trace.Lock) })
 }
 
-// Competes reports whether workers have competed for what the invariant reads: for the data itself, or for a lock
-// that guards it. If the invariant reads no data, or there is none, any lock that guards some work will do.
+// Competes reports whether workers have competed for what the invariant reads: for the data itself, for a lock that
+// guards it, for a claim, or in a program without locks for a job. If the invariant reads no data, or there is none,
+// any lock that guards some work will do.
 func (f *Facts) Competes() bool {
 	readsData := f.Any(func(e *trace.Event) bool { return e.Checked && e.IsRequest() })
 	anyDataCounts := !f.Unchecked && !readsData && !f.TakesLock()
@@ -48,7 +49,10 @@ func (f *Facts) Competes() bool {
 			return true
 		}
 	}
-	return f.scriptsShareCheckedKey() || f.Focused().contendsForLock() || f.Focused().passesLockOn()
+	if focused := f.Focused(); focused.contendsForLock() || focused.passesLockOn() {
+		return true
+	}
+	return f.scriptsShareCheckedKey() || f.claimDecides() || (!f.TakesLock() && f.competesForJob())
 }
 
 // scriptsShareCheckedKey reports whether the scripts of two workers use one key that is no lock, together with

@@ -71,6 +71,7 @@ func (l *Learner) Learn(t *trace.Trace) {
 	p.learnGuardedData(l.runs)
 	p.learnClaimLocks(l.runs)
 	p.learnCourses(t)
+	p.learnHandovers(t)
 	l.finishProfile()
 }
 

@@ -20,13 +20,16 @@ func (f *Facts) Who(event int) string {
 }
 
 // LineOf returns the source line of an event. A library makes some requests by itself, without a line of
-// user code. A renewal or a release then gets the line of the acquire, and a commit gets the line of the
-// last write.
+// user code. A request that it sends again gets the line of the first attempt. Otherwise a renewal or a release gets
+// the line of the acquire, and a commit gets the line of the last write.
 func (f *Facts) LineOf(event int) string {
 	e := &f.Events[event]
+	if line := cmp.Or(e.Line, f.lineOfFirstAttempt(event)); line != "" {
+		return line
+	}
 	completesCall := f.TouchesLock(event) || e.Does(trace.Commit)
-	if e.Line != "" || !completesCall || f.IsRefused(event) {
-		return e.Line
+	if !completesCall || f.IsRefused(event) {
+		return ""
 	}
 	for _, h := range slices.Backward(f.Holds) {
 		if h.Worker == e.Worker && h.Key == f.LockAt(event) && h.Acquire <= event {
@@ -41,6 +44,16 @@ func (f *Facts) LineOf(event int) string {
 		sameConnection := earlier.Worker == e.Worker && earlier.Kind == e.Kind && earlier.Connection == e.Connection
 		if sameConnection && earlier.Write {
 			return earlier.Line
+		}
+	}
+	return ""
+}
+
+// lineOfFirstAttempt returns the line of an equal request of the same worker at which a fault has struck, or "".
+func (f *Facts) lineOfFirstAttempt(event int) string {
+	for _, fault := range f.Faults {
+		if fault.Worker == f.Events[event].Worker && f.Events[fault.Event].Equals(&f.Events[event]) {
+			return f.Events[fault.Event].Line
 		}
 	}
 	return ""

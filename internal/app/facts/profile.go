@@ -38,6 +38,8 @@ type Profile struct {
 	Unguarded map[trace.Hash]bool
 	// Repeatable has the sites at which several workers write in a run that passes.
 	Repeatable map[trace.Hash]bool
+	// Handovers has, by the site of a write, the site at which its worker then queues a job for another program.
+	Handovers map[trace.Hash]trace.Hash `json:",omitempty"`
 
 	// ShortestTime is the shortest TTL, or distance to a deadline, that any worker has stored. It is 0 without any.
 	ShortestTime time.Duration `json:",omitempty"`
@@ -54,6 +56,7 @@ func NewProfile(declared, dataKeys []string) *Profile {
 	return &Profile{
 		Declared: declared, DataKeys: dataKeys, Locks: map[string]Lock{}, Checked: map[trace.Hash]bool{},
 		Guarded: map[trace.Hash]bool{}, Unguarded: map[trace.Hash]bool{}, Repeatable: map[trace.Hash]bool{},
+		Handovers: map[trace.Hash]trace.Hash{},
 	}
 }
 

@@ -59,7 +59,7 @@ func (f *Facts) mayLeaveChange(event int) bool {
 	case !e.Works() || e.NoEffect:
 		return false
 	case e.AllRows && len(e.Rows) > 0:
-		return slices.ContainsFunc(e.Rows, func(r trace.Row) bool { return r.Fate == trace.Committed })
+		return f.HasCommittedRow(event)
 	case !e.InTransaction:
 		return true
 	}
@@ -114,4 +114,10 @@ func (f *Facts) sharesRow(uses Data) bool {
 		}
 	}
 	return false
+}
+
+// HasCommittedRow reports whether the server has reported a request's change as committed, even if its worker has
+// never got that answer.
+func (f *Facts) HasCommittedRow(event int) bool {
+	return slices.ContainsFunc(f.Events[event].Rows, func(r trace.Row) bool { return r.Fate == trace.Committed })
 }

@@ -29,7 +29,7 @@ func (f *Facts) ThreadInterleavings() (all []Interleaving) {
 // request comes twice: read, read, write, write.
 func (f *Facts) readBefore(earlier Data, first, second Use) (read Use, ok bool) {
 	a, b := &f.Events[first.Event], &f.Events[second.Event]
-	if !first.Writes || !second.Writes {
+	if !first.Writes || !second.Writes || f.ChangeOtherRows(first, second) {
 		return Use{}, false
 	}
 	if a.Thread != b.Thread && b.Line != "" {
@@ -45,6 +45,10 @@ func (f *Facts) readBefore(earlier Data, first, second Use) (read Use, ok bool) 
 	previous, read := earlier[len(earlier)-2], earlier[len(earlier)-1]
 	x, y := &f.Events[previous.Event], &f.Events[read.Event]
 	if a == b && x != y { // a client that joins the writes of two tasks in one request also joins their reads
+		return Use{}, false
+	}
+	// Two tasks keep their distance, whereas a loop polls for a while and then writes a batch.
+	if isPolling := y.At-x.At > b.At-a.At+trace.BriefPause; isPolling && !f.Shared {
 		return Use{}, false
 	}
 	return read, previous.Reads && read.Reads && x.Equals(y) && mayShareLine(x, y)

@@ -118,7 +118,7 @@ func violation(f *facts.Facts, d *causes.Diagnosis) checker.Found {
 				line = cmp.Or(step.Line, line)
 			}
 		}
-		if line != "" {
+		if line = cmp.Or(line, f.Events[d.Culprit].PackageLine); line != "" {
 			v.Calls = []string{line}
 		}
 	}

@@ -8,11 +8,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
-// request returns the event of the worker's next request. A location has the form "thread\tfile:line".
+// request returns the event of the worker's next request.
 func (c *Client) request(kind trace.Kind, op trace.Op, text, location string) observation {
 	r := c.run
 	o := observation{Event: trace.Event{Kind: kind, Op: op}, raw: rawEvent{text: c.normalize(text)}}
-	o.Thread, o.Line, _ = strings.Cut(location, "\t")
+	o.Thread, o.Line, o.PackageLine = splitLocation(location)
 	o.Line = c.sourceLine(o.Line)
 	caller := c.caller(&o)
 	o.Worker, o.Request = caller.Worker, max(caller.Requests(), 1)
@@ -25,6 +25,13 @@ func (c *Client) request(kind trace.Kind, op trace.Op, text, location string) ob
 		r.HandlesSIGTERM = c.instance.HandlesTermination()
 	}
 	return o
+}
+
+// splitLocation splits a location, whose parts are separated by tabs. The last may be missing.
+func splitLocation(location string) (thread, line, packageLine string) {
+	thread, line, _ = strings.Cut(location, "\t")
+	line, packageLine, _ = strings.Cut(line, "\t")
+	return thread, line, packageLine
 }
 
 // isNumbered reports whether the plan counts a request. If it does not, the request shares the number of its

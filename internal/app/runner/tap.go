@@ -155,7 +155,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	for i, part := range request.Parts {
 		o.Parts = append(o.Parts, trace.Part{Op: part.Op, Shown: c.show(part.Shown)})
 		if len(locations) == n {
-			_, line, _ := strings.Cut(locations[i], "\t")
+			_, line, _ := splitLocation(locations[i])
 			o.Parts[i].Line = c.sourceLine(line)
 		}
 	}

@@ -177,6 +177,7 @@ func (t sharedPhases) table() []row {
 		{name: "probes", phase: t.probes, isEarly: true, skip: w.hasCostlyProbes || p.learner.HasClaims()},
 		{name: "mild delays", phase: result{plans: quick(single.delays)}, quota: unshortened},
 		{name: "other faults", phase: result{plans: quick(single.others)}, isEarly: true, quota: unshortened},
+		{name: "steady demand", phase: steadyDemand{p, d}, roles: arriving, quota: uncounted},
 		{name: "waiters in the database", phase: phaseFunc(p.outlastDatabaseWaiters)},
 
 		// This is the rest of what a quick pass needs.

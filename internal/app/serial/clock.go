@@ -94,7 +94,9 @@ func (r result) ticksBesideWork(events []int) bool {
 		isWork := func(e trace.Event) bool { return e.Worker == last.Worker && e.Write && e.Kind != trace.Redis }
 		return !slices.ContainsFunc(r.Events[previous:events[len(events)-1]], isWork)
 	}
-	isOtherRequest := func(e *trace.Event) bool { return e.Worker == last.Worker && e.IsRequest() && e.Site != last.Site }
+	isOtherRequest := func(e *trace.Event) bool {
+		return e.Worker == last.Worker && e.IsRequest() && e.Site != last.Site
+	}
 	sharesThread := r.Any(func(e *trace.Event) bool { return isOtherRequest(e) && e.Thread == last.Thread })
 	return r.Any(isOtherRequest) && !sharesThread
 }

@@ -58,7 +58,7 @@ func (m *Model) isCounted(shape string) bool {
 func (m *Model) isInspected(object string) bool {
 	items, o := m.examplesOf(object), m.objects[object]
 	switch {
-	case len(items) == 0, items[0].Expires && o.guard != protected:
+	case len(items) == 0, items[0].Expires && o.guard != protected, m.countsAttempts(m.runs[0].result, object):
 		return false
 	case m.recurring[object]:
 		_, hasTrend := m.compareTrend(m.runs[0].result, object)
@@ -97,10 +97,16 @@ func (e effect) isSubstantial() bool {
 	return e.guard == protected && !e.Expires && (e.isData() || e.Kind == trace.CallItem)
 }
 
-// isRepeatedByAll reports whether every worker of a serial run has the very same effect.
+// isRepeatedByAll reports whether every worker of a serial run has the same effect, apart from its own name.
 func (m *Model) isRepeatedByAll(shape string) bool {
-	count := counting(shape, m.mostRepeated)
-	return greatest(m.runs, count) >= m.workers*max(greatest(m.singles(), count), 1)
+	alone := max(greatest(m.singles(), counting(shape, m.mostRepeated)), 1)
+	return slices.ContainsFunc(m.runs, func(r reference) bool {
+		var items []item
+		for _, it := range r.items[shape] {
+			items = append(items, m.anonymous(it))
+		}
+		return !r.isSpread && len(m.mostRepeated(r.result, items)) >= m.workers*alone
+	})
 }
 
 // remembersNothing reports whether no holder reads lasting data that the work changes. Such a lock can only keep

@@ -182,7 +182,7 @@ func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
 			it.Kind = trace.LineItem
 		case e.Kind == trace.Response:
 			it.Kind = trace.StatusItem
-		case e.Kind.IsCall() && isAccepted && !isRecorded[i] && !f.Profile.Workload.IsPipeline():
+		case e.Kind.IsCall() && isAccepted && !isRecorded[i] && !reachesOwnProgram(f, i):
 			it.Kind = trace.CallItem
 		default:
 			continue
@@ -190,4 +190,15 @@ func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
 		items = append(items, it)
 	}
 	return items
+}
+
+// reachesOwnProgram reports whether one of several programs receives a call. Only what that program then does is an
+// effect.
+func reachesOwnProgram(f *facts.Facts, call int) bool {
+	for i := call + 1; i < len(f.Events) && f.Events[i].At <= f.Events[call].End(); i++ {
+		if f.Events[i].Kind == trace.Received {
+			return f.Profile.Workload.IsPipeline()
+		}
+	}
+	return false
 }

@@ -35,7 +35,7 @@ func (m *Model) lostUpdate(r result, peers []reference) (doubt *difference) {
 func (m *Model) compareContents(r result, peers []reference, object string, isExact bool) *difference {
 	got, guard := r.itemsOf(object), m.objects[object].guard
 	like, isSurplus := withSameWrites(r, peers, object)
-	isUnlimited := guard == unguarded || !r.keeps(guard) || m.recurring[object]
+	isUnlimited := guard == unguarded || !r.keeps(guard) || m.recurring[object] || m.countsAttempts(r, object)
 	if isSurplus && (isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))) {
 		like = nil
 	}
@@ -150,7 +150,9 @@ func withSameWrites(r result, peers []reference, object string) (like []referenc
 
 // loses reports whether a run's items lack something that it has written to an object.
 func (m *Model) loses(r result, object string) bool {
-	hasExpired := func(a trace.Access) bool { return a.Verb.Has(trace.Expired) && m.masks.objectOf(a.Key.Name) == object }
+	hasExpired := func(a trace.Access) bool {
+		return a.Verb.Has(trace.Expired) && m.masks.objectOf(a.Key.Name) == object
+	}
 	isUnread := func(w write) bool { return w.isUnread && w.object == object }
 	return slices.ContainsFunc(r.Accesses, hasExpired) || slices.ContainsFunc(r.writes, isUnread)
 }

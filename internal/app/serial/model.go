@@ -147,9 +147,7 @@ func (m *Model) outline(r result) (texts []string) {
 			if _, isWork := m.work[shape]; !isWork && m.objects[it.object] == nil {
 				continue
 			}
-			isName := func(v value) bool { return m.namesWorker[position{it.group, v.name}] }
-			it.values = slices.DeleteFunc(slices.Clone(it.values), isName)
-			texts = append(texts, shape+m.identity(it))
+			texts = append(texts, shape+m.identity(m.anonymous(it)))
 		}
 	}
 	slices.Sort(texts)

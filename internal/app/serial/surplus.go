@@ -118,6 +118,10 @@ func (m *Model) surplus(r result, peers []reference) *difference {
 			continue
 		}
 		for _, x := range m.measuresOf(shape) {
+			namesWorker := len(m.anonymous(items[0]).values) < len(items[0].values)
+			if x.byIdentity && namesWorker && r.reusesReplica() {
+				continue
+			}
 			count := counting(shape, x.counted)
 			found, limit := m.inOneWindow(r, x.counted(r, items)), m.limitFor(r, peers, count)
 			if len(found) <= max(limit, 1) {
@@ -133,6 +137,11 @@ func (m *Model) surplus(r result, peers []reference) *difference {
 		}
 	}
 	return nil
+}
+
+// reusesReplica reports whether one replica has had several turns, which it has in no serial run of its program.
+func (r result) reusesReplica() bool {
+	return r.Profile.Workload.Ends() && (r.Shared || r.Revisited || len(r.Restarts) > 0)
 }
 
 // keeps reports whether a run is held to the limits for the effects with a guard. The gate of an effect may be a key
@@ -154,7 +163,8 @@ func (m *Model) reportsSetback(r result, it item) bool {
 		return false
 	}
 	hasSameWords := func(other item) bool { return other.wording == it.wording }
-	if slices.ContainsFunc(m.runs, func(s reference) bool { return slices.ContainsFunc(s.items[it.shape], hasSameWords) }) {
+	sendsThem := func(s reference) bool { return slices.ContainsFunc(s.items[it.shape], hasSameWords) }
+	if slices.ContainsFunc(m.runs, sendsThem) {
 		return false
 	}
 	call := &r.Events[it.Event]

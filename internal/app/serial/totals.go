@@ -34,9 +34,31 @@ func (m *Model) totals(r result, object string) map[position]float64 {
 // differ allows for the rounding of decimal fractions.
 func differ(a, b float64) bool { return math.Abs(a-b) > 1e-6 }
 
+// countsAttempts reports whether an object only counts its writes, and a holder makes them before it has read anything.
+func (m *Model) countsAttempts(r result, object string) bool {
+	alone := m.runs[0].result
+	precedesCheck := func(w write) bool {
+		h := alone.latestHold(w.event)
+		if h == nil || !w.adds {
+			return false
+		}
+		check := alone.Find(func(e *trace.Event) bool {
+			return e.Worker == h.Worker && e.At >= h.From && e.At < h.To && e.Does(trace.Read|trace.Select)
+		})
+		return check > w.event
+	}
+	sum := 0.0
+	for at, total := range m.totals(r, object) {
+		if at != itemCount {
+			sum += total
+		}
+	}
+	return !differ(sum, float64(len(r.writesTo(object)))) && slices.ContainsFunc(alone.writesTo(object), precedesCheck)
+}
+
 // repeatedUpdate judges an object that a run has written more often than a peer. It is wrong if each write adds to an
-// amount. An amount that only counts the writes may be a number of attempts, and writes from several sites may be the
-// steps of work that was begun again.
+// amount. After a fault, an amount that only counts the writes may be a number of attempts. Writes from several sites
+// may be the steps of work that was begun again.
 func (m *Model) repeatedUpdate(r result, object string, peer reference) *difference {
 	writes := r.writesTo(object)
 	isBlind := func(w write) bool { return !w.adds && !r.followsRead(w) && !r.Events[w.event].Does(trace.Script) }
@@ -52,7 +74,7 @@ func (m *Model) repeatedUpdate(r result, object string, peer reference) *differe
 	for at, total := range got {
 		switch {
 		case !differ(total, want[at]):
-		case total < want[at] || total > want[at]+surplus:
+		case total < want[at], total > want[at]+surplus, len(r.Faults) == 0:
 			return r.wrongContents(object, peer)
 		default:
 			doubt = undecided(r.itemsOf(object), "a run has counted further in %s than any serial run, "+

@@ -87,6 +87,13 @@ func (m *Model) learnNames() {
 	}
 }
 
+// anonymous returns an item without the values that name its worker.
+func (m *Model) anonymous(it item) item {
+	isName := func(v value) bool { return m.namesWorker[position{it.group, v.name}] }
+	it.values = slices.DeleteFunc(slices.Clone(it.values), isName)
+	return it
+}
+
 // endInNumber reports whether all texts are a number, after any letters.
 func endInNumber(texts []string, number int) bool {
 	isOther := func(text string) bool {

@@ -46,7 +46,7 @@ func describeContents(writes string, got, want []item) string {
 		for _, it := range items {
 			isShared := slices.ContainsFunc(others, func(other item) bool { return other.Shown == it.Shown })
 			if !isShared && len(texts) < maxItems {
-				texts = append(texts, strconv.Quote(it.Shown))
+				texts = appendNew(texts, strconv.Quote(it.Shown))
 			}
 		}
 		return strings.Join(texts, ", ")

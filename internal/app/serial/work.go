@@ -67,13 +67,21 @@ func (m *Model) learnLocks(r reference) {
 
 // guardOf returns the guard of an event. count returns the number of such events in a run.
 func (m *Model) guardOf(r reference, event int, count func(result) int) guard {
-	if !m.takesLock[r.ProgramOf(r.Events[event].Worker)] || r.latestHold(event) != nil {
+	if !m.takesLock[r.ProgramOf(r.Events[event].Worker)] || r.IsLocked(event) || r.followsLock(event) {
 		return protected
 	}
 	if greatest(m.runs, count) == greatest(m.singles(), count) {
 		return gated
 	}
 	return unguarded
+}
+
+// followsLock reports whether a worker has had a lock before it first did something like an event. What begins each
+// round of a loop does not follow the lock of the previous round.
+func (r result) followsLock(event int) bool {
+	own := &r.Events[event]
+	first := r.Find(func(e *trace.Event) bool { return e.Worker == own.Worker && e.Site == own.Site })
+	return r.latestHold(first) != nil
 }
 
 // isStartup reports whether several programs do something before their first request.
@@ -135,7 +143,8 @@ func (m *Model) learnEffects(r reference) {
 func (m *Model) effectOf(r reference, it item) (e effect, isWork bool) {
 	if it.isData() {
 		o := cmp.Or(m.objects[it.object], &object{})
-		return effect{item: it, guard: o.guard, isLocked: o.isLocked}, o.guard != unguarded
+		listsWorkers := m.recurs(it) && it.Field != "" && !o.isLocked
+		return effect{item: it, guard: o.guard, isLocked: o.isLocked}, o.guard != unguarded && !listsWorkers
 	}
 	e = effect{item: it, guard: protected, isLocked: r.IsLocked(it.Event)}
 	switch {

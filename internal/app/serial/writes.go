@@ -119,10 +119,9 @@ func isBrokers(f *facts.Facts, event int) bool {
 
 // changedTables returns the tables in which a request has changed rows for good.
 func changedTables(f *facts.Facts, event int) []string {
-	isCommitted := func(row trace.Row) bool { return row.Fate == trace.Committed } // the reply may have been lost
 	switch e := &f.Events[event]; {
 	case !e.Kind.IsSQL() || e.NoEffect || e.Got(trace.Unchanged|trace.Failed):
-	case len(e.Written) > 0 && (f.IsCommitted(event) || slices.ContainsFunc(e.Rows, isCommitted)):
+	case len(e.Written) > 0 && (f.IsCommitted(event) || f.HasCommittedRow(event)):
 		return e.Written
 	case e.Write && e.Got(trace.Changed) && len(e.Objects) > 0 && f.IsCommitted(event):
 		return e.Objects[:1]

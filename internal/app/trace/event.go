@@ -87,6 +87,9 @@ type Event struct {
 	// Request numbers the worker's requests from 1. In a service, the count restarts when the startup is
 	// over. It is 0 for events that are not requests.
 	Request int `json:",omitempty"`
+	// PackageLine is the line of an installed package that has called the client library. Only a run that looks for
+	// source lines has it, and only reports use it.
+	PackageLine string `json:",omitempty"`
 	// Server is the address of the Redis server that gets the request, or "" for the default server.
 	Server string `json:",omitempty"`
 	// Connection is the index of the first request on the same connection.

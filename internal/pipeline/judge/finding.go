@@ -58,7 +58,9 @@ func Has(list []Finding, f Finding) bool {
 
 // accepts reports whether an entry of a baseline stands for a finding.
 func (f Finding) accepts(found Finding) bool {
-	f.Cause = cmp.Or(f.Cause, found.Cause)
+	if f.Cause == "" || slices.Contains(formerCauses[found.Cause], f.Cause) {
+		f.Cause = found.Cause
+	}
 	if strings.HasSuffix(found.Scenario, DirectedSuffix) { // the baseline may be older than the plan
 		f.Scenario = found.Scenario
 	}

@@ -61,6 +61,9 @@ func SerialPrograms(seed uint64) iter.Seq[program.Spec] {
 		r := rand.New(rand.NewPCG(seed, 1))
 		for s := range Programs(seed) {
 			s.Invariant = program.Serial
+			if s.Accumulates() {
+				s.Marker = program.None
+			}
 			s, _ = variant{draws: []string{"effect", "payload"}, lockInDatabase: s.LocksInDatabase()}.apply(r, s)
 			if !yield(s) {
 				return

@@ -4,11 +4,11 @@
 const { createHook, executionAsyncResource } = require('node:async_hooks')
 const { writeSync } = require('node:fs')
 const { Socket } = require('node:net')
-const { sourceOf } = require('./sources.js')
+const { sourceOf, packageLineOf } = require('./sources.js')
 
 const LOCATION_FD = 2 ** 31 - 1 // the preload library takes what is written to it
 
-/** @typedef {{flow: number, line: string}} Origin A flow is a timer's callback, or the main script. */
+/** @typedef {{flow: number, line: string, packageLine?: string}} Origin A flow is a timer's callback, or the script. */
 /** @type {WeakMap<object, Origin>} */
 const origins = new WeakMap()
 /**
@@ -34,7 +34,8 @@ let promisesInARow = 0
 /**
  * Returns the innermost line of the user's code, and the packages that it has called. The line is
  * undefined if there is no such code on the stack, and empty if its place in the source is not known.
- * @returns {{line?: string, packages: string[]}}
+ * packageLine is the innermost line in those packages that is not of a client library.
+ * @returns {{line?: string, packages: string[], packageLine?: string}}
  */
 function caller () {
   const { prepareStackTrace, stackTraceLimit } = Error
@@ -43,12 +44,14 @@ function caller () {
   const frames = /** @type {NodeJS.CallSite[]} */ (/** @type {unknown} */ (new Error().stack))
   Object.assign(Error, { prepareStackTrace, stackTraceLimit })
   const packages = []
+  let packageLine
   for (const frame of frames) {
     const { line, library } = sourceOf(frame)
     if (library) packages.push(library)
-    if (line !== undefined) return { line, packages }
+    if (library) packageLine ??= packageLineOf(frame)
+    if (line !== undefined) return { line, packages, packageLine }
   }
-  return { packages }
+  return { packages, packageLine }
 }
 
 /** @returns {Origin} */
@@ -74,13 +77,15 @@ createHook({
       promisesInARow = 0
       endsRow.add(resource)
     }
-    const { line: own, packages } = caller()
+    const { line: own, packages, packageLine } = caller()
     const line = own ?? parent.line
     if (type === 'PROMISE' && own !== undefined && packages.length > 0) pending.set(id, { line, packages })
     // What a connection does later has nothing to do with the line that opened it.
     const connection = /^(TCP|GETADDRINFO)/.test(type)
     if (connection) connecting.add(line)
-    origins.set(resource, { flow: type === 'Timeout' ? id : parent.flow, line: connection ? '' : line })
+    const flow = type === 'Timeout' ? id : parent.flow
+    const inPackage = packageLine ?? (own === undefined ? parent.packageLine : undefined)
+    origins.set(resource, connection ? { flow, line: '' } : { flow, line, packageLine: inPackage })
   },
   before () {
     if (promisesInARow > 0 && endsRow.has(executionAsyncResource())) promisesInARow = 0
@@ -103,17 +108,18 @@ function waitingLine (packages) {
   return commands.length === 1 ? commands[0] : ''
 }
 
-/** @returns {string} the flow, a tab and the line of the write that is being made */
+/** @returns {string} the flow, the line and the package's line of the write that is being made, with tabs between */
 function locate () {
   promisesInARow = 0
   const origin = inherited()
-  const { line: own, packages } = caller()
-  if (own === undefined && !origin.line) return `${++unknownFlows}?\t${waitingLine(packages)}`
+  const { line: own, packages, packageLine } = caller()
+  const inPackage = packageLine ?? (own === undefined ? origin.packageLine : undefined) ?? ''
+  if (own === undefined && !origin.line) return `${++unknownFlows}?\t${waitingLine(packages)}\t${inPackage}`
   const line = own ?? origin.line
   for (const [id, call] of pending) {
     if (call.line === line) pending.delete(id)
   }
-  return `${origin.flow}\t${line}`
+  return `${origin.flow}\t${line}\t${inPackage}`
 }
 
 const write = Socket.prototype.write

@@ -15,6 +15,13 @@ _STANDARD = os.path.dirname(os.__file__)
 _DISPATCHERS = ("_run_once", "mainLoop", "__del__")
 # Only these get preload.py, because its allocations would change the order in which Celery starts.
 _SERVERS = ("gunicorn", "uwsgi", "uvicorn", "daphne", "waitress", "granian", "hypercorn")
+# These packages only send what their callers ask for.
+_CLIENTS = (
+    *("redis.", "aioredis.", "valkey.", "django_redis.", "psycopg", "asyncpg.", "pymysql.", "MySQLdb.", "mysql."),
+    *("sqlalchemy.", "django.db.", "django.utils.", "django.core.cache.", "peewee.", "gevent."),
+    *("urllib3.", "requests.", "httpx.", "httpcore.", "aiohttp.", "anyio."),
+)
+_IS_FOR_REPORT = "HOLDFAST_LOCATE" in os.environ
 _shown: dict[str, str] = {}
 _installed: dict[str, bool] = {}
 _origins: weakref.WeakKeyDictionary[Any, str] = weakref.WeakKeyDictionary()
@@ -46,6 +53,25 @@ def _show(filename: str) -> str:
 
 
 def locate() -> str:
+    """Returns the result of _locate_user. For a report, a tab and the line of an installed package follow."""
+    return f"{_locate_user()}\t{_locate_package()}" if _IS_FOR_REPORT else _locate_user()
+
+
+def _locate_package() -> str:
+    """Returns the innermost line between the user's code and a client library, or ""."""
+    frame: FrameType | None = sys._getframe()
+    while frame and not _show(frame.f_code.co_filename) and frame.f_code.co_name not in _DISPATCHERS:
+        module = str(frame.f_globals.get("__name__"))
+        path = frame.f_code.co_filename
+        is_installed = "-packages/" in path or not path.startswith((_STANDARD, "<"))
+        if is_installed and not f"{module}.".startswith(_CLIENTS):
+            depth = module.count(".") + (2 if path.endswith("__init__.py") else 1)
+            return f"{'/'.join(path.split('/')[-depth:])}:{frame.f_lineno}"
+        frame = frame.f_back
+    return ""
+
+
+def _locate_user() -> str:
     """Returns the thread or task, a tab, and the innermost line of the user's code."""
     asyncio = sys.modules.get("asyncio")
     loop = asyncio._get_running_loop() if asyncio else None
@@ -82,7 +108,7 @@ def prepare() -> str:
             while caller.f_code.co_name in ("ensure_future", "_ensure_future") and caller.f_back:
                 caller = caller.f_back
             if caller.f_code.co_name in ("wait_for", "shield"):
-                _origins[task] = locate()
+                _origins[task] = _locate_user()
             return task
 
         asyncio.BaseEventLoop.create_task = create_and_note

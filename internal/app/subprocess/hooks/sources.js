@@ -132,4 +132,20 @@ function sourceOf (frame) {
   return script.verbatim ? place(path, line) : { line: '' }
 }
 
-module.exports = { sourceOf }
+// These packages only send what their callers ask for.
+const CLIENTS = new Set([
+  'ioredis', 'redis', '@redis', 'standard-as-callback', 'bluebird', 'pg', 'pg-pool', 'pg-protocol', 'postgres', 'mysql',
+  'mysql2', 'sequelize', 'retry-as-promised', 'typeorm', '@prisma', 'drizzle-orm', 'axios', 'follow-redirects', 'undici'
+])
+
+/**
+ * @param {NodeJS.CallSite} frame
+ * @returns {string | undefined} the place of a frame in an installed package that is no client library
+ */
+function packageLineOf (frame) {
+  const file = /.*\/node_modules\/(.*)/.exec(frame.getFileName() ?? '')?.[1]
+  const isClient = file?.split('/', 2).some((name, i) => CLIENTS.has(name) && (i === 0 || file.startsWith('@')))
+  return file === undefined || isClient ? undefined : `${file}:${frame.getLineNumber()}`
+}
+
+module.exports = { sourceOf, packageLineOf }

@@ -184,6 +184,8 @@ func (s Spec) Conflict() string {
 		return "a marker can only record in Redis that the work was done once"
 	case s.Effect == Call && s.Invariant == Check:
 		return "the check cannot read the journal of another service"
+	case s.Invariant == Serial && s.Marker != None && s.Accumulates():
+		return "serial runs do the work once, so a marker outside the lock is a bug by that invariant"
 	case l.endsWithSession && usesLease:
 		return "this lock has no lease"
 	case s.Retry != None && (l.endsWithSession || l.lacksToken):
@@ -222,7 +224,8 @@ func (s Spec) LocksInDatabase() bool { return isSQL(locks[s.Lock].acquire.Test) 
 
 func (s Spec) verifies() bool { return s.Verify == "yes" }
 
+// Accumulates reports whether every worker has work to do.
+func (s Spec) Accumulates() bool { return s.Work == "counter" || s.Work == "transfer" }
+
 // LeavesHalfAnUpdate reports whether the only damage of the program's bug is a change that is made in part.
-func (s Spec) LeavesHalfAnUpdate() bool {
-	return s.Bug == tornWrite && (s.Work == "counter" || s.Work == "transfer")
-}
+func (s Spec) LeavesHalfAnUpdate() bool { return s.Bug == tornWrite && s.Accumulates() }
