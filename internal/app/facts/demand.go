@@ -48,13 +48,13 @@ func (f *Facts) follow(access int) Remnant {
 	r := Remnant{Location: first.Location, Write: first.Event, Renewal: -1}
 	for _, a := range f.Accesses[access:] {
 		switch {
-		case a.Location != first.Location:
-		case !a.Exists() && !a.Verb.Has(trace.Take): // a list without elements does not exist
+		case a.Location != first.Location, !a.ByWorker(): // the deadline shows an expiry
+		case r.End > 0 && a.At > r.End, !a.Exists() && !a.Verb.Has(trace.Take): // an empty list does not exist
 			r.End = min(r.End, a.At)
 			return r
 		case a.PTTL > 0 && a.Deadline() > r.End+time.Millisecond:
 			r.End, r.TTL = a.Deadline(), max(r.TTL, a.Deadline()-a.At)
-			if r.Renewal < 0 && a.ByWorker() && f.Events[a.Event].Worker != f.Events[first.Event].Worker {
+			if r.Renewal < 0 && f.Events[a.Event].Worker != f.Events[first.Event].Worker {
 				r.Renewal = a.Event
 			}
 		}
@@ -85,11 +85,15 @@ func (f *Facts) Loans() (taken []trace.Access) {
 
 // SharedTTL returns the TTL of a key that one worker has renewed after another had changed it, or 0.
 func (f *Facts) SharedTTL(key trace.Location) time.Duration {
-	first := slices.IndexFunc(f.Accesses, func(a trace.Access) bool { return a.Location == key && changesContents(a) })
-	if first < 0 || f.follow(first).Renewal < 0 {
-		return 0
+	for i, a := range f.Accesses {
+		if a.Location == key && changesContents(a) {
+			if r := f.follow(i); r.Renewal >= 0 {
+				return r.TTL
+			}
+			break
+		}
 	}
-	return f.follow(first).TTL
+	return 0
 }
 
 // Burst is a group of workers that arrive together.
@@ -115,7 +119,7 @@ func (f *Facts) LastBursts() (first, second Burst, ok bool) {
 		second.Workers++
 		second.Admitted += count(isPrompt && f.hasResult(e.Worker))
 	}
-	return first, second, first.Workers > 0 && first.Workers == second.Workers
+	return first, second, first.Workers == second.Workers
 }
 
 func (f *Facts) hasResult(worker int) bool {

@@ -97,8 +97,10 @@ func (f *Facts) claimDecides() bool {
 func (p *Profile) learnHandovers(t *trace.Trace) {
 	takers := map[string]string{}
 	for i := range t.Events {
-		if e := &t.Events[i]; e.Does(trace.Take) && len(e.Objects) > 0 {
-			takers[e.Objects[0]] = t.ProgramOf(e.Worker)
+		if e := &t.Events[i]; e.Does(trace.Take) {
+			for _, key := range e.Objects {
+				takers[key] = t.ProgramOf(e.Worker)
+			}
 		}
 	}
 	recorded := map[int]trace.Hash{}
@@ -106,7 +108,7 @@ func (p *Profile) learnHandovers(t *trace.Trace) {
 		e := &t.Events[i]
 		isForOthers := func(key string) bool { return takers[key] != "" && takers[key] != t.ProgramOf(e.Worker) }
 		switch {
-		case e.Does(trace.Add) && slices.ContainsFunc(e.Objects, isForOthers) && e.Kind == trace.Redis:
+		case e.Does(trace.Add) && slices.ContainsFunc(e.Objects, isForOthers):
 			if site := recorded[e.Worker]; site != 0 {
 				p.Handovers[site] = e.Site
 			}

@@ -18,11 +18,10 @@ type steadyDemand struct {
 }
 
 func (s steadyDemand) next() (result, error) {
-	const maxTTL = 24 * time.Hour
 	for _, loan := range s.examine(s.alone).Loans() {
 		take := &s.alone.Events[loan.Event]
 		for _, o := range s.together {
-			if ttl := o.facts.SharedTTL(loan.Location); ttl > 0 && ttl <= maxTTL {
+			if ttl := o.facts.SharedTTL(loan.Location); ttl > 0 {
 				return s.try(s.planFor(take, ttl))
 			}
 		}
@@ -51,19 +50,28 @@ func (s steadyDemand) planFor(take *trace.Event, ttl time.Duration) plan.Plan {
 }
 
 func (s steadyDemand) try(p plan.Plan) (result, error) {
-	if len(p.Programs.Replicas()) > plan.MaxReplicas {
+	if _, err := plan.Parse(p.String()); err != nil { // it has too many replicas, or lasts too long
 		return untested(RecoveryUnjudged), nil
 	}
 	o, err := s.lab.experiment(Job{Plan: p})
-	if err != nil || o.cause() != causes.KeptOut { // the invariant may not allow for so many workers
+	if err != nil {
 		return result{}, err
+	}
+	if o.provesNothing() {
+		return untested(RecoveryUnjudged), nil
+	}
+	if o.cause() != causes.KeptOut { // the invariant may not allow for so many workers
+		return result{}, nil
 	}
 	// A rate limit admits fewer workers under demand without any crash.
 	control, err := s.lab.experiment(Job{Plan: p, Experiment: trace.Experiment{Omitted: trace.AnyEffect}})
 	if err != nil {
 		return result{}, err
 	}
-	if first, second, ok := control.facts.LastBursts(); !ok || first.Admitted < second.Admitted {
+	if control.provesNothing() {
+		return untested(RecoveryUnjudged), nil
+	}
+	if first, second, _ := control.facts.LastBursts(); first.Admitted < second.Admitted {
 		return result{}, nil
 	}
 	return result{suspect: o}, nil
