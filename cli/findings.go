@@ -35,8 +35,8 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 	if f.out == "" || found.Timeline == nil {
 		return nil
 	}
-	dir := filepath.Join(f.out, testVerb, unsafeInPath.ReplaceAllString(found.Run.Lock, "_"))
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	dir, err := f.makePageDirectory(found.Run.Lock)
+	if err != nil {
 		return err
 	}
 	found.Run.Report = filepath.Join(dir, found.Name+".html")
@@ -55,6 +55,28 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 		}
 	}
 	return nil
+}
+
+// storePage writes the page of a run that has no finding, and returns its path. That is "" if nothing is stored.
+func (f *testFlags) storePage(application string, page *finding.Page) (string, error) {
+	if f.out == "" {
+		return "", nil
+	}
+	dir, err := f.makePageDirectory(application)
+	if err != nil {
+		return "", err
+	}
+	path := filepath.Join(dir, page.Name()+".html")
+	page.Quote(".", f.secrets())
+	if err := intoFile("--out", path, page.WriteHTML); err != nil {
+		return "", err
+	}
+	return path, nil
+}
+
+func (f *testFlags) makePageDirectory(application string) (string, error) {
+	dir := filepath.Join(f.out, testVerb, unsafeInPath.ReplaceAllString(application, "_"))
+	return dir, os.MkdirAll(dir, 0o755)
 }
 
 // canRestore reports whether the environment has every secret that was taken out of the arguments.

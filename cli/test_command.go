@@ -192,6 +192,12 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 	}
 	if !f.quiet {
 		execution.Copies.Slow = func(reason string) { bar.above("holdfast: " + reason) }
+		announceCalmRuns(&s, bar)
+	}
+	s.SavePage = func(page *finding.Page) string {
+		path, failed := f.storePage(s.Name, page)
+		err = errors.Join(err, failed)
+		return path
 	}
 	findings, cases := appsearch.Test(ctx, s, execution, func(explanation string) {
 		if !f.quiet {
@@ -203,6 +209,20 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 		err = errors.Join(err, f.storeFinding(found))
 	}
 	return new(reports.Gate(s.Report(cases))), err
+}
+
+// announceCalmRuns shows what the runs without faults have done, as they finish.
+func announceCalmRuns(s *search.Search, bar *progress) {
+	show := func(line string) { bar.above(reports.Inert(reports.Printable(line))) }
+	s.FirstRun = func(overview []string) {
+		show("holdfast: the first run of " + s.Name + ", without faults:")
+		for _, line := range overview {
+			show("  " + line)
+		}
+	}
+	s.Broken = func(workers int, message string) {
+		show(fmt.Sprintf("holdfast: confirming that %d workers break the invariant without a fault: %s", workers, message))
+	}
 }
 
 // testWorkerVerb is the hidden command of the processes that execute an application's runs.

@@ -165,9 +165,9 @@ func defectLines(d judge.Defect) []string { return plainLines((*page).defect, d)
 // suspicionLines is [defectLines] for a suspicion.
 func suspicionLines(d judge.Defect) []string { return plainLines((*page).suspicion, d) }
 
-func plainLines(write func(*page, judge.Defect), d judge.Defect) []string {
+func plainLines[T any](write func(*page, T), value T) []string {
 	p := newPage(TextOptions{})
-	write(p, d)
+	write(p, value)
 	for i, l := range p.lines {
 		p.lines[i] = inert(l)
 	}

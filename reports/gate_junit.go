@@ -143,7 +143,8 @@ func (g *Gate) junitCase(c *Case) junitCase {
 		// GitLab shows an element's text, and Jenkins its message.
 		t.Skipped = &junitFact{Message: "unknown, which is not a pass: " + why, Text: "unknown, which is not a pass: " + why}
 	}
-	if len(defects)+len(c.Omitted) > 0 || c.Status == CaseError || c.Status == CaseKnown || c.Suspected {
+	hasDetails := len(defects)+len(c.Omitted) > 0 || c.Evidence != nil
+	if hasDetails || c.Status == CaseError || c.Status == CaseKnown || c.Suspected {
 		t.Out = junitOutput(c, defects, why)
 	}
 	return t
@@ -179,6 +180,7 @@ func junitOutput(c *Case, defects []judge.Defect, inconclusive string) *junitTex
 			lines = append(lines, line("not tested: "+reason))
 		}
 	}
+	lines = append(lines, evidenceLines(c.Evidence)...)
 	if len(c.Picture) > 0 {
 		lines = append(lines, "")
 	}

@@ -144,6 +144,10 @@ func (g *Gate) defectDetails() []block {
 		head := []string{"### Suspicion: " + cell(d.Title), ""}
 		out = append(out, block{what: "suspicion", lines: append(head, fence(suspicionLines(d)...)...)})
 	}
+	if lines := evidenceLines(g.evidence()); len(lines) > 0 {
+		head := []string{"### The run that has no verdict", ""}
+		out = append(out, block{what: "run without a verdict", lines: append(head, fence(lines...)...)})
+	}
 	return out
 }
 

@@ -96,6 +96,9 @@ func (p *page) gateFooter(g *Gate) {
 		}
 		p.gap(g, gap)
 	}
+	if e := g.evidence(); e != nil && len(e.Schedule)+len(e.Overview) == 0 {
+		p.labeled("REPORT", "", e.Report)
+	}
 	for _, f := range g.Vanished {
 		p.labeled("VANISHED", "", describeFinding(f)+": "+g.whyVanished(f)+"; --update-baseline removes it")
 	}
@@ -140,7 +143,9 @@ func (p *page) gap(g *Gate, gap judge.Gap) {
 		gap.Runs = 0
 	}
 	p.labeled(label, yellow, g.describeGap(gap))
-	if command != "" {
+	if run := g.evidenceFor(command); run != nil {
+		p.shownRun(*run, command)
+	} else if command != "" {
 		p.replay(command)
 	}
 }

@@ -39,6 +39,9 @@ func Parse(text string) (Server, error) {
 		return Server{}, fmt.Errorf("%q: Redis is always simulated; programs find it in REDIS_URL or at port 6379", secret.Hide(text))
 	case strings.HasPrefix(name, "smtp"):
 		return Server{}, fmt.Errorf("%q: mail needs no server; use --outbound instead", secret.Hide(text))
+	case wire.UnsupportedScheme(name) != "":
+		const format = "%q is a URL of %s, %s"
+		return Server{}, fmt.Errorf(format, secret.Hide(text), wire.UnsupportedScheme(name), wire.UnsupportedAdvice)
 	case protocol == nil:
 		schemes := wire.ListReal(func(p *wire.Protocol) string { return p.Schemes[0] + "://" })
 		return Server{}, fmt.Errorf("%q: use %s", secret.Hide(text), schemes)

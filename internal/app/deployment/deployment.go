@@ -144,7 +144,9 @@ func (d Deployment) WithDirections(failure string) string {
 // AdviceFor returns what to do about a connection that was refused.
 func (d Deployment) AdviceFor(address string) string {
 	_, port, err := net.SplitHostPort(address)
-	switch {
+	switch protocol := wire.UnsupportedAt(address); {
+	case protocol != "":
+		return "That is " + DescribeUnsupported(protocol)
 	case d.Postgres && strings.Contains(address, "PGSQL"):
 		return "PostgreSQL's Unix socket is not supported: connect to localhost, or leave the host empty"
 	case err != nil:
@@ -172,11 +174,16 @@ func (d Deployment) AdviceFor(address string) string {
 // CouldAnswer reports whether --outbound would change what becomes of a connection to an address.
 func (d Deployment) CouldAnswer(address string) bool {
 	_, _, err := net.SplitHostPort(address)
-	return err == nil && !d.Outbound && !LooksLikeStore(address)
+	return err == nil && !d.Outbound && !LooksLikeStore(address) && wire.UnsupportedAt(address) == ""
 }
 
 // OutboundAdvice is for a refused connection that may lead to another service.
 const OutboundAdvice = "With --outbound, holdfast answers HTTP, HTTPS and SMTP itself"
+
+// DescribeUnsupported describes the address of a protocol that holdfast does not support, and what to do about it.
+func DescribeUnsupported(protocol string) string {
+	return "an address for " + protocol + ", " + wire.UnsupportedAdvice
+}
 
 // looksLikeRedis reports whether a port is near the default port of Redis, or is in a Redis URL of the environment.
 func looksLikeRedis(port string) bool {

@@ -49,6 +49,22 @@ func (f *Facts) ClocksMeet() int {
 	return -1
 }
 
+// ReadOfRealTime returns the first query that may return a time from a database's real clock, or -1. The program may
+// compare that time with its own clock, which the query does not show.
+func (f *Facts) ReadOfRealTime() int {
+	if f.RealClock == nil {
+		return -1
+	}
+	return f.Find(func(e *trace.Event) bool {
+		isInTable := func(stamp trace.ColumnName) bool {
+			return stamp.Table == "" || slices.Contains(e.Objects, stamp.Table)
+		}
+		isVirtual := f.VirtualDatabaseClock && e.Kind.HasVirtualClock()
+		returnsRows := e.Does(trace.Select) && len(e.Objects) > 0 && !e.Got(trace.Unchanged|trace.Failed)
+		return returnsRows && !isVirtual && slices.ContainsFunc(f.RealClock.Stamped, isInTable)
+	})
+}
+
 // comparesStamp reports whether a request, or the program after it, may compare a column that has the real time.
 func comparesStamp(e *trace.Event, stamp trace.ColumnName) bool {
 	switch {

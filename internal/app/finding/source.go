@@ -29,13 +29,16 @@ var notSources = []string{"node_modules", "site-packages", "vendor", "target", "
 // Quote adds the code around the marked steps to the finding's page, without its secrets. It reads only files
 // within dir, and leaves out a file that it cannot find or read.
 func (f *Finding) Quote(dir string, secrets secret.Redactor) {
+	f.code = quote(markedFiles(f.Violation().Calls, f.diagrams.Schedule), dir, secrets)
+}
+
+func quote(files []markedFile, dir string, secrets secret.Redactor) (code []view.Excerpt) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return
+		return nil
 	}
 	defer root.Close()
-	f.code = nil
-	for _, file := range f.markedFiles() {
+	for _, file := range files {
 		path := locate(root.FS(), file.name)
 		data, err := infile.ReadFile(root.OpenFile, path, maxSourceBytes)
 		if err != nil || !utf8.Valid(data) {
@@ -43,9 +46,10 @@ func (f *Finding) Quote(dir string, secrets secret.Redactor) {
 		}
 		lines := strings.Split(strings.TrimSuffix(secret.HideInSource(string(data)), "\n"), "\n")
 		if shown := excerpt(lines, file.marks, secrets); len(shown) > 0 {
-			f.code = append(f.code, view.Excerpt{File: path, Lines: shown})
+			code = append(code, view.Excerpt{File: path, Lines: shown})
 		}
 	}
+	return code
 }
 
 // markedFile is a source file with the marks of its lines, by number.
@@ -54,8 +58,8 @@ type markedFile struct {
 	marks map[int]view.Mark
 }
 
-// markedFiles returns the files of the marked steps, beginning with the file of the finding's own line.
-func (f *Finding) markedFiles() (files []markedFile) {
+// markedFiles returns the files of some culprits, and then the files of the steps that conflict with them.
+func markedFiles(culprits []string, steps view.Diagram) (files []markedFile) {
 	add := func(line string, mark view.Mark) {
 		colon := strings.LastIndex(line, ":")
 		number, err := strconv.Atoi(line[colon+1:])
@@ -68,10 +72,10 @@ func (f *Finding) markedFiles() (files []markedFile) {
 		}
 		files[i].marks[number] = cmp.Or(files[i].marks[number], mark)
 	}
-	for _, line := range f.Violation().Calls {
+	for _, line := range culprits {
 		add(line, view.Culprit)
 	}
-	for _, e := range f.diagrams.Schedule.Events {
+	for _, e := range steps.Events {
 		if e.Mark == view.Conflict {
 			add(e.Line, view.Conflict)
 		}

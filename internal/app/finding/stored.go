@@ -102,7 +102,11 @@ func (f *Stored) WriteHTML(w io.Writer) error {
 	if v.Summary != "" {
 		summary.Facts = []string{v.Summary}
 	}
+	return writePage(w, summary, f.Replay, &f.Timeline)
+}
+
+func writePage(w io.Writer, summary view.Summary, replay string, timeline *view.Diagram) error {
 	return view.Template(pageText).Execute(w, map[string]any{
-		"Policy": view.Policy, "Summary": summary, "Replay": f.Replay, "Timeline": &f.Timeline,
+		"Policy": view.Policy, "Summary": summary, "Replay": replay, "Timeline": timeline,
 	})
 }

@@ -67,21 +67,10 @@ func (r *run) appendEvent(o observation) (index int) {
 	index = len(r.Events) - 1
 	r.decoder.decodeEvent(&r.Events[index], &r.rawEvents[index])
 	r.fastForward.observe(index)
-	if len(r.Events) >= trace.MaxEvents {
+	if len(r.Events) >= trace.MaxEvents || r.loopsUntilLimit(&r.Events[index]) {
 		r.abortAtLimit()
 	}
 	return index
-}
-
-// abortAtLimit ends a run that has grown too large. The caller holds the mutex.
-func (r *run) abortAtLimit() {
-	format := "the workers made more than %d requests or printed as many lines in one run; " +
-		"let a loop that polls sleep, or give them less work or a shorter --for"
-	if r.down != nil {
-		format = "the workers made more than %d attempts or printed as many lines while Redis was down; " +
-			"let them wait longer between two attempts, or give up"
-	}
-	r.abort(fmt.Sprintf(format, trace.MaxEvents))
 }
 
 // abort ends all workers, and leaves the run without a verdict. The caller holds the mutex.

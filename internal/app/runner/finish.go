@@ -20,6 +20,7 @@ func (r *run) finish() *trace.Trace {
 	verbatim := cmp.Or(r.verbatim, r.Broken)
 	r.Message = trace.Message{Content: trace.HashOf(verbatim), Shape: trace.HashOf(pattern(verbatim))}
 	r.markDuplicates()
+	r.locateExceptions()
 	r.Broken = r.app.redact(r.Broken)
 	if r.Repeated >= 0 {
 		r.Match = r.app.redactPart(r.rawEvents[r.Repeated].text, r.Match)

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
@@ -141,11 +142,16 @@ func (l *loopback) Close() error {
 	return l.Conn.Close()
 }
 
+// keptBodyLength is far more than a report shows, so that no secret is cut before it is recognized.
+const keptBodyLength = 4096
+
 // observeRequests records the HTTP requests that a worker's replica receives, and its responses.
 func observeRequests(worker int, sender, replica *loopback) {
 	c, r := sender.client, sender.client.run
 	var mu sync.Mutex
-	decoder, failed := wire.NewDecoder(wire.HTTP), false
+	decoder, failed := wire.NewResponseDecoder(keptBodyLength), false
+	// response is the index of the latest response, and shown is how much of its body the trace has.
+	response, shown := -1, 0
 	sender.arrived = func(b []byte) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -162,9 +168,14 @@ func observeRequests(worker int, sender, replica *loopback) {
 			o := message(worker, trace.Response, "responds "+reply.Text)
 			o.raw.reply = reply.Text
 			o.Status, _ = strconv.Atoi(reply.Text) // the decoder accepts only digits
-			r.record(o)
+			response, shown = r.record(o), 0
 			c.mark(reply.Text)
 			failed = o.Status >= http.StatusInternalServerError
+		}
+		if body := decoder.Body(); r.Calm && len(body) > shown {
+			text := format.Body(r.app.redact(c.normalize(string(body))))
+			r.update(response, func(e *trace.Event, _ *rawEvent) { e.Body = text })
+			shown = len(body)
 		}
 		if failed {
 			c.addErrorPage(b)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // maxRefusals bounds the trace of a program that scans ports.
@@ -28,7 +29,7 @@ func (c *Client) tolerate(address string) bool {
 	if deployment.LooksLikeStore(refusal.Address) {
 		return false
 	}
-	refusal.Address = r.app.redact(refusal.Address)
+	refusal.Address, refusal.Protocol = r.app.redact(refusal.Address), wire.UnsupportedAt(address)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	refusal.First, refusal.Last = r.now(), r.now()

@@ -109,6 +109,9 @@ type run struct {
 	documentBytes int
 	// failedDials counts the connections that a known server has not accepted.
 	failedDials int
+	// errorLoops follows the exceptions that are printed, and isAtLimit is true once the run has grown too large.
+	errorLoops map[repetition]*errorLoop
+	isAtLimit  bool
 	// deadlines has the time at which each key expires.
 	deadlines map[trace.Location]time.Duration
 	expiring  map[trace.Location]*expiringKey
@@ -158,7 +161,7 @@ func (a *App) newRun(p plan.Plan, s *Setting) *run {
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
 		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
-		expiring: map[trace.Location]*expiringKey{},
+		expiring: map[trace.Location]*expiringKey{}, errorLoops: map[repetition]*errorLoop{},
 	}
 	r.Network, r.provider = s.Network, r.newProvider()
 	r.Remarks = slices.Clone(a.Remarks)

@@ -77,7 +77,7 @@ func (r Run) mainSteps(limit int) (rows []step, omitted int) {
 
 // withoutUnrelated removes the requests and expiries that cannot have affected a broken invariant.
 func (r Run) withoutUnrelated(steps []step) []step {
-	if !r.IsBroken() {
+	if !r.IsBroken() || r.KeepsUnrelated {
 		return steps
 	}
 	unrelated := r.UnrelatedRequests()

@@ -27,10 +27,12 @@ const (
 	faultPrefix = "FAULT: "
 )
 
-// Run is a failing run with the evidence for its cause.
+// Run is a run with the evidence for its cause, or with the events that explain why it has no verdict.
 type Run struct {
 	*facts.Facts
 	Evidence causes.Evidence
+	// KeepsUnrelated keeps the requests that cannot have affected a broken invariant. They may be why nothing was done.
+	KeepsUnrelated bool
 }
 
 // step is a line of a schedule.
@@ -65,7 +67,7 @@ func (r Run) steps(d detail) []step {
 		e := &r.Events[i]
 		s := step{weight: r.weigh(i), event: i, Step: checker.Step{
 			T: int64(cmp.Or(overtaken[i], e.At)), Who: r.Who(i), What: r.describe(i, d),
-			Line: r.LineOf(i), Culprit: i == r.Evidence.Culprit,
+			Line: cmp.Or(r.LineOf(i), r.thrownAt(i)), Culprit: i == r.Evidence.Culprit,
 		}}
 		if e.Worker == 0 {
 			s.Who = redisLane
@@ -89,6 +91,14 @@ func (r Run) steps(d detail) []step {
 	}
 	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.T, b.T) })
 	return all
+}
+
+// thrownAt returns the source line of an exception that the evidence cites.
+func (r Run) thrownAt(event int) string {
+	if !slices.Contains(r.Evidence.Cited, event) {
+		return ""
+	}
+	return r.Events[event].Thrown
 }
 
 func (r Run) describe(event int, d detail) string {

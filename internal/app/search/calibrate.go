@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -26,6 +27,8 @@ type program struct {
 	control *plan.Plan
 	// unchecked is true if the user has stated no invariant, and wroteKeys if a worker has changed a key.
 	unchecked, wroteKeys bool
+	// isBlocked is true if the first runs have shown that nothing can be tested.
+	isBlocked bool
 	// sample describes what the workers print.
 	sample string
 }
@@ -76,14 +79,14 @@ type calibration struct {
 
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
-		c.reportIdlePrograms, c.runFirst, c.runAlone, c.learnRhythm, c.excludeUncheckedLeases,
+		c.reportIdlePrograms, c.runFirst, c.runAlone, c.learnRhythm, c.stopAtObstacle, c.excludeUncheckedLeases,
 		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
 		c.excludeUncheckedLeases, // a claim may show only when workers have competed for it
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
 		c.weighWork, c.weighRefusals, c.judgeCalmRuns,
 	}
 	if !c.suspects { // that search neither plans a fault nor passes
-		steps = append(steps, c.weighRequests, c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm)
+		steps = append(steps, c.weighRequestsOfSearch, c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm)
 	}
 	for _, step := range steps {
 		table = append(table, row{phase: step})
@@ -105,15 +108,22 @@ func (c *calibration) learn(j Job) (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.add(o)
+	return o, nil
+}
+
+// add adds a run without faults to the profile.
+func (c *calibration) add(o *outcome) {
 	c.learner.Learn(o.Trace)
+	c.announce(o)
 	c.unchecked = o.Unchecked
+	c.planner.usesStore = c.planner.usesStore || o.Any(func(e *trace.Event) bool { return e.Kind.IsStore() })
 	c.wroteKeys = c.wroteKeys || o.Any(func(e *trace.Event) bool { return e.Kind == trace.Redis && e.Write })
 	failsAlone := o.Workers == 1 && o.Exit(1).Status != 0
 	c.suspicious = c.suspicious || failsAlone || o.kind() != ""
 	if !o.IsBroken() && c.control == nil {
 		c.control = &o.plan
 	}
-	return o, nil
 }
 
 func (c *calibration) experiment(j Job) (*outcome, error) {
@@ -130,7 +140,8 @@ func (c *calibration) learnAlone(j Job) (o *outcome, r result, err error) {
 			return nil, r, err
 		}
 	}
-	if r.unproven = c.planner.workload().objection(o); r.unproven.isSet() {
+	if objection := c.planner.workload().objection(o); objection.isSet() {
+		r.unproven = objection.shownBy(o)
 		return nil, r, cmp.Or(c.lookForCallers(o, r.unproven), errStop)
 	}
 	return o, r, nil
@@ -240,14 +251,34 @@ func (c *calibration) runTogether() (result, error) {
 	if c.Quick {
 		plans, c.otherMeetings = quickMeetings(plans)
 	}
-	for _, p := range plans {
+	for _, p := range filter(plans, c.needsMeeting) {
 		o, err := c.learn(Job{Plan: p})
 		if err != nil {
 			return result{}, err
 		}
 		c.together = append(c.together, o)
+		if c.endsSearch(o) {
+			break
+		}
 	}
 	return result{}, nil
+}
+
+// needsMeeting reports whether a calm plan is to be run. A search tries the variants of a meeting for the bugs that they
+// may show, whereas a replay needs only what the meetings show about the locks.
+func (c *calibration) needsMeeting(p plan.Plan) bool {
+	isVariant := p.Shared || (p.Commands != nil && len(p.Starts) > 1)
+	return c.Only == nil || !isVariant
+}
+
+// endsSearch reports whether a meeting shows the one finding that the user has asked for, with its cause. No further
+// meeting can excuse an invariant that holds for one worker, and breaks without any fault.
+func (c *calibration) endsSearch(o *outcome) bool {
+	if !c.needsNoEntry() || c.Only != nil || !holds(c.alone) || holds(o) {
+		return false
+	}
+	cause := c.executor.judge(o.plan, o.Trace).cause()
+	return cause != "" && !causes.Lookup(cause).IsVague
 }
 
 // meetAtClaims adds the meetings that follow from a lock that is kept as data. Such a lock may show only when workers

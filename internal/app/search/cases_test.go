@@ -80,7 +80,18 @@ func (p *program) search(ctx context.Context, args []datadriven.CmdArg, head str
 	var failures []*finding.Finding
 	s.Replay = func(p *plan.Plan) string { return fmt.Sprint(p) }
 	s.Found = func(f *finding.Finding) { failures = append(failures, f) }
+	var notices []string
+	s.FirstRun = func(overview []string) { notices = append(notices, overview...) }
+	s.Broken = func(workers int, message string) {
+		notices = append(notices, fmt.Sprint(workers, " workers: ", message))
+	}
+	s.SavePage = func(page *finding.Page) string { return page.Name() + ".html" }
 	found, cases := s.Run(ctx, r)
+	if r.shown == "notices" {
+		r.listed = append(r.listed, notices...)
+	} else if r.shown == "evidence" {
+		r.listed = append(r.listed, describeEvidence(cases[0])...)
+	}
 	verdict := "pass"
 	if slices.ContainsFunc(failures, func(f *finding.Finding) bool { return !f.IsSuspicion }) {
 		verdict = "fail"
@@ -117,6 +128,22 @@ func describeResult(verdict string, found []*finding.Finding, c judge.Case) []st
 		lines = append(lines, "not tested: "+string(code))
 	}
 	return lines
+}
+
+// describeEvidence returns what a report shows about a search without a finding.
+func describeEvidence(c judge.Case) []string {
+	lines := []string{fmt.Sprint("runs: ", c.Searched)}
+	if c.Run != nil && c.Run.Checks[0].Reason != "" {
+		lines = append(lines, "reason: "+c.Run.Checks[0].Reason)
+	}
+	if c.Evidence == nil {
+		return append(lines, "no run is shown")
+	}
+	lines = append(lines, c.Evidence.Overview...)
+	for _, step := range c.Evidence.Schedule {
+		lines = append(lines, strings.TrimSpace(fmt.Sprint("step: ", step.Who, " ", step.What, " ", step.Line)))
+	}
+	return append(lines, "page: "+c.Evidence.Report)
 }
 
 func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
@@ -188,7 +215,9 @@ type runner struct {
 	list   *regexp.Regexp
 	parts  *regexp.Regexp
 	listed []string
-	err    error
+	// shown is "notices" or "evidence" if the answer has those.
+	shown string
+	err   error
 }
 
 // read reads a line before the runs of a search.
@@ -204,6 +233,8 @@ func (r *runner) read(s *search.Search, line string) (err error) {
 		r.list, err = regexp.Compile(value)
 	case "parts":
 		r.parts, err = regexp.Compile(value)
+	case "show":
+		r.shown = value
 	case "plan":
 		p, err = plan.Parse(value)
 		s.Only = &p

@@ -142,7 +142,7 @@ func (c *confirmer) checkIsSteady(f *finding.Finding, o *outcome) (bool, error) 
 	}
 	if holds(again) {
 		if err = c.executor.verifyShortcuts(f.Plan); err == nil {
-			c.evidence.flaky = because(FlakyCheck, c.program.Replay(&f.Plan))
+			c.evidence.flaky = because(FlakyCheck, c.program.Replay(&f.Plan)).shownBy(o)
 		}
 		return false, err
 	}
@@ -151,7 +151,7 @@ func (c *confirmer) checkIsSteady(f *finding.Finding, o *outcome) (bool, error) 
 	}
 	control, err := c.executor.observe(Job{Plan: *c.program.control})
 	if err == nil && control.IsBroken() {
-		c.evidence.flaky = because(LeftoverData, format.OneLine(control.Broken))
+		c.evidence.flaky = because(LeftoverData, format.OneLine(control.Broken)).shownBy(control)
 		return false, errStop
 	}
 	return err == nil, err

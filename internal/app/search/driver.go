@@ -57,7 +57,7 @@ func (d *driver) explore() error {
 	if d.program.suspects {
 		return d.run(d.suspicionPhases())
 	}
-	return d.run(d.phases())
+	return d.run(append(d.phases(), row{phase: phaseFunc(c.weighRequestsOfReplay)}))
 }
 
 // run runs a table of phases until one returns an error.
@@ -172,10 +172,9 @@ func (d *driver) endQuickSearch(plans []plan.Plan) (result, error) {
 
 // mayStop reports whether a quick search has its verdict. It has not while a finding waits for later plans. The
 // search then goes on as the full search does, so that both give a bug the same entry in a baseline.
-func (d *driver) mayStop() bool { return d.isPastQuick && (d.needsNoEntry() || !d.found.isWaiting()) }
-
-// needsNoEntry reports whether the search neither reads nor writes a baseline. With --first it writes none.
-func (d *driver) needsNoEntry() bool { return d.program.First && d.program.Accepted == nil }
+func (d *driver) mayStop() bool {
+	return d.isPastQuick && (d.program.needsNoEntry() || !d.found.isWaiting())
+}
 
 // isDone reports whether a quick search has its verdict, and no budget to spend on further plans.
 func (d *driver) isDone() bool { return d.mayStop() && d.budget.deadline.IsZero() }
@@ -263,7 +262,7 @@ func (d *driver) addFaultRun(o *outcome) error {
 		return d.addRestart(o)
 	}
 	if o.Unknown != "" && rowOf(o.plan.Kind()).mayFillTrace {
-		e.doubt = cmp.Or(e.doubt, because(UnjudgedFault, o.Unknown, d.program.Replay(&o.plan)))
+		e.doubt = cmp.Or(e.doubt, because(UnjudgedFault, o.Unknown, d.program.Replay(&o.plan)).shownBy(o))
 		return nil
 	}
 	e.addRun(o)

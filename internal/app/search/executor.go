@@ -224,6 +224,7 @@ func (x *executor) giveUp(o *outcome, j Job) error {
 // setProblem records the run that leaves the search without a verdict. An error becomes unknown if a connection was
 // refused, because most programs that need a server fail without it.
 func (x *executor) setProblem(o *outcome, why reason) {
+	shown := cmp.Or(why.run, o)
 	if refused := x.evidence.refused; o.run.Error != "" && refused != nil {
 		o.run.Error, why = "", x.program.becauseRefused(why.text, *refused)
 	}
@@ -231,7 +232,7 @@ func (x *executor) setProblem(o *outcome, why reason) {
 	if !o.plan.IsCalm() {
 		o.run.Repeat = x.program.Replay(&o.plan)
 	}
-	x.evidence.problem = &problem{o.run, why}
+	x.evidence.problem = &problem{o.run, why.shownBy(shown)}
 }
 
 // calibrateShortcuts lets the runner choose its [Shortcuts].

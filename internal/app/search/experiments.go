@@ -114,7 +114,7 @@ func (o *outcome) hasSameCause(other *outcome) bool {
 func (c *confirmer) noteUntested(o *outcome) {
 	if o.isLimit() {
 		c.evidence.omit(BehindLimit)
-		c.evidence.limits.doubt(o.cause(), because(UnprovenLimit, c.program.Replay(&o.plan)))
+		c.evidence.limits.doubt(o.cause(), because(UnprovenLimit, c.program.Replay(&o.plan)).shownBy(o))
 	}
 }
 

@@ -19,9 +19,7 @@ import (
 // requireWorkingProgram ends the search if the program or the check does not work at all.
 func (c *calibration) requireWorkingProgram() (r result, err error) {
 	alone, runs := c.alone, c.judged()
-	alwaysFails := !slices.ContainsFunc(runs, func(o *outcome) bool {
-		return slices.ContainsFunc(o.Exits, func(e trace.Exit) bool { return e.Status == 0 })
-	})
+	alwaysFails := !slices.ContainsFunc(runs, hasCleanExit)
 	neverPasses := c.checkNeverPasses()
 	breaksOtherwise := slices.ContainsFunc(runs, func(o *outcome) bool {
 		return o.IsBroken() && o.Message != c.profile.Undone
@@ -31,7 +29,7 @@ func (c *calibration) requireWorkingProgram() (r result, err error) {
 	failure := c.planner.withDirections(c.planner.workload().failureOf(alone, 1))
 	switch {
 	case alwaysFails && !doesDamage && hasNothingToJudge:
-		c.executor.setProblem(c.executor.judge(plan.Plan{}, trace.Failure(failure.text)), failure)
+		c.executor.setProblem(c.executor.judge(plan.Plan{}, trace.Failure(failure.text)), failure.shownBy(alone))
 		return r, errStop
 	case alwaysFails:
 		r.unproven = failure // the runs may still show a bug
@@ -43,6 +41,10 @@ func (c *calibration) requireWorkingProgram() (r result, err error) {
 		return r, cmp.Or(err, errStop)
 	}
 	return r, nil
+}
+
+func hasCleanExit(o *outcome) bool {
+	return slices.ContainsFunc(o.Exits, func(e trace.Exit) bool { return e.Status == 0 })
 }
 
 // checkNeverPasses reports whether the check fails whatever the workers do, and the run of one
@@ -168,7 +170,9 @@ func describeExit(t *trace.Trace, worker int) (ending string) {
 	if exit.Status != 0 {
 		ending += fmt.Sprintf(" (exit status %d)", exit.Status)
 	}
-	if output := t.LastLines(worker); output != "" {
+	output := t.LastLines(worker)
+	isQuotedBody := t.Any(func(e *trace.Event) bool { return e.Worker == worker && e.Body == format.Body(output) })
+	if output != "" && !isQuotedBody {
 		ending += ": " + format.OneLine(output)
 	}
 	return ending

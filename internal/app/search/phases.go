@@ -199,7 +199,7 @@ func (t sharedPhases) table() []row {
 
 		// A quick search runs the remainder only as far as [driver.isDone] allows. A pipeline may need hours for all
 		// its mild delays, which is too long to hold back the only finding.
-		{phase: resume, skip: !w.passesWorkOn || !d.needsNoEntry()},
+		{phase: resume, skip: !w.passesWorkOn || !p.needsNoEntry()},
 		{name: "meetings", phase: &calmMeetings{p.otherMeetings, d}},
 		{name: "likely faults", phase: result{plans: single.likely}, isEarly: true},
 		{name: "mild delays", phase: newHiddenPauses(p, single.delays)},

@@ -146,7 +146,7 @@ func (w pipeline) objection(alone *outcome) reason {
 }
 
 func (pipeline) failureOf(o *outcome, worker int) reason {
-	return because(ReplicaFails, o.Name(worker), describeExit(o.Trace, worker))
+	return because(ReplicaFails, o.Name(worker), describeExit(o.Trace, worker)).shownBy(o)
 }
 
 // stopOf also lets all jobs finish.
@@ -218,6 +218,6 @@ func (leftLocks) next() (result, error) { return result{}, nil }
 func (l leftLocks) observe(o *outcome) {
 	f := o.facts.Stored()
 	if h := f.LeftBehind(); h != nil && o.passes() && f.Successor(h) == nil {
-		l.evidence.add(result{doubt: because(LockLeftBehind, o.Name(h.Worker), h.Key, l.Replay(&o.plan))})
+		l.evidence.add(result{doubt: because(LockLeftBehind, o.Name(h.Worker), h.Key, l.Replay(&o.plan)).shownBy(o)})
 	}
 }

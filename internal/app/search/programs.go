@@ -19,6 +19,8 @@ type programSet struct {
 	warmup time.Duration
 	// hasCheck is true if the invariant may depend on a run's length, and hasOwnStop if the user has chosen that.
 	hasCheck, hasOwnStop bool
+	// usesStore is true once a program has sent a request to Redis or to a database.
+	usesStore bool
 
 	rhythm
 	// workRuns has a point of each run whose work gets faults, if any program loops.

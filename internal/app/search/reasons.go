@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
@@ -108,6 +109,8 @@ const (
 	extensionAdvice = "Shorten the lease for the test, or let the invariant hold however long the workers run"
 	rerunAdvice     = "the invariant fails even if a replica only runs twice. " +
 		"Let it hold for any number of workers and rounds"
+	noLock      = "no worker took a lock"
+	idleAdvice  = ". If the work needs data, create that with --setup. If a request needs a login, use --prepare"
 	matchAdvice = "let --once match only the words that name the work, " +
 		"without a time, a random ID or the worker's name"
 )
@@ -125,7 +128,7 @@ var wording = map[judge.Reason]string{
 	IdleServer: "the program listens on port %d and waits for requests, but gets none. " +
 		"Send some, as in --request 'curl -s -X POST localhost:$PORT/orders'. " +
 		"If its work begins after %s, set a longer --for",
-	IdleRequests: "no request made the server take a lock or change data: %s. Check that it reaches the handler",
+	IdleRequests: "no request made the server take a lock or change data: %s" + idleAdvice,
 	CheckNeverPasses: "the check never passes: it fails with no workers, with one, and with several, " +
 		"so it shows nothing about the lock. With one worker: %s",
 	BlindCheck: "the check made no request and read neither a file in $HOLDFAST_DIR nor one that a worker wrote, " +
@@ -142,10 +145,9 @@ var wording = map[judge.Reason]string{
 		"To fix that, " + matchAdvice,
 	LockKeyUnmatched: "no worker set a key that matches --lock-key. The pattern must match the whole key, " +
 		"with any prefix that a library adds, as in '*lock:*'",
-	NoLock: "no worker took a lock. Check that the program uses the Redis in REDIS_URL, " +
-		"or a database of --postgres or --real, and that it has work to do; a scheduler may need a longer --for",
-	NoLockInHandler: "no request made the server take a lock. " +
-		"Check that it uses the Redis in REDIS_URL, and that the request reaches the handler; %s",
+	NoLock: noLock + ". Check that the program %shas work to do; a scheduler may need a longer --for",
+	NoLockInHandler: "no request made the server take a lock. Check that the program %sgets the request to its " +
+		"handler; %s",
 	UnrecognizedLock: "no worker took a lock: the workers wrote to Redis, but used no key as a lock, " +
 		"and did not compete for data that an invariant reads. " +
 		"holdfast recognizes a key that is set with NX, granted by a script, or set and deleted by one worker. " +
@@ -164,9 +166,8 @@ var wording = map[judge.Reason]string{
 	UnprovenLimit: "the invariant breaks in a run that looks like a design limit, but no further run could confirm " +
 		"that, so it may be a bug. A check that demands finished work can prevent the confirmation. " +
 		"To see the steps, add --show-limits to: %s",
-	UnjudgedFault: "%s. The run is %s",
-	UnnamedServer: "%s. The program connects to %s, which was refused and may have its lock or its data. " +
-		"If it does not need that server, turn the connection off. %s",
+	UnjudgedFault:  "%s. The run is %s",
+	UnnamedServer:  "%s. The program connects to %s, %s",
 	PlanStopsEarly: "the plan stops the workers after %s, and one alone needs %s. Search again without --plan",
 	PlanStartsLate: "the plan stops the workers before the last one starts. " +
 		"Copy it from the Replay line of a finding",
@@ -203,7 +204,7 @@ var wording = map[judge.Reason]string{
 		"State what must hold with --once or --check, or exempt it with --serial-ignore",
 	UndecidedRun: "--serial cannot judge a run: %s. A --check can judge it. The run is %s",
 	NothingCompared: "--serial has nothing to compare: runs of one worker at a time put no limit on anything that " +
-		"a worker stores, calls or prints under its lock. If the effect is a call or a mail, add --outbound",
+		"a worker stores, calls or prints under its lock" + idleAdvice,
 	DefaultAnswers: "what the program does with the real answer to %s: it got 200 and {}. --stubs sets another",
 
 	FailsWithoutFault: "faults: none was injected, because the %s breaks without one. Fix that first",
@@ -235,8 +236,7 @@ var wording = map[judge.Reason]string{
 		"a run that was to rule the limit out had no verdict",
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause. Fix the known one first",
-	SideConnection: "what the program does with %s: that was not named with --real, " +
-		"so connections to it were refused%s",
+	SideConnection: "what the program does with %s: %s",
 	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
 		"the length of such a lease is not known, so the pauses may be shorter",
 	OtherPlans:  "any other fault or order: --plan runs only this one. Leave it out for a search",
@@ -262,11 +262,27 @@ var wording = map[judge.Reason]string{
 type reason struct {
 	code judge.Reason
 	text string
+	// run, if not nil, is the run that shows the reason.
+	run *outcome
 }
 
 // because returns a reason. The arguments complete its [wording].
 func because(code judge.Reason, args ...any) reason {
-	return reason{code, fmt.Sprintf(wording[code], args...)}
+	return reason{code: code, text: fmt.Sprintf(wording[code], args...)}
+}
+
+// shownBy returns the reason with the run that a report shows for it.
+func (r reason) shownBy(o *outcome) reason {
+	r.run = o
+	return r
+}
+
+// fact returns the text without the advice for a program that finds no work, which a known obstacle replaces.
+func (r reason) fact() string {
+	if r.code == NoLock {
+		return noLock
+	}
+	return strings.TrimSuffix(r.text, idleAdvice)
 }
 
 func (r reason) isSet() bool { return r.code != "" }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
+	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -32,7 +33,12 @@ func isUnderLock(f *facts.Facts, r trace.Refusal) bool {
 
 // becauseRefused returns a reason that names a refused connection after what it casts doubt on.
 func (s Search) becauseRefused(what string, r trace.Refusal) reason {
-	return because(UnnamedServer, what, r.Address, s.Deployment.AdviceFor(r.Address))
+	explanation := "which was refused and may have its lock or its data. " +
+		"If it does not need that server, turn the connection off. " + s.Deployment.AdviceFor(r.Address)
+	if r.Protocol != "" {
+		explanation = deployment.DescribeUnsupported(r.Protocol)
+	}
+	return because(UnnamedServer, what, r.Address, explanation)
 }
 
 // weighRefusals finds out whether a pass would ignore the lock or the data.
@@ -47,7 +53,7 @@ func (c *calibration) weighRefusals() (result, error) {
 	what, matters := "no invariant shows that the work is done", func(*facts.Facts, trace.Refusal) bool { return true }
 	switch {
 	case !slices.ContainsFunc(all, (*facts.Facts).TakesLock):
-		what = "no worker took a lock"
+		what = noLock
 	case c.unchecked && slices.ContainsFunc(all, (*facts.Facts).DidWork):
 		matters = isUnderLock
 	case c.unchecked:

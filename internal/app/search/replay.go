@@ -30,7 +30,7 @@ func (y replay) next() (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.covered.Workers = p.Workers()
+	r.covered.Workers, y.evidence.replayed = p.Workers(), o
 	switch {
 	case f != nil:
 		if ok, err := y.confirmer.checkIsSteady(f, o); !ok {

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
@@ -47,7 +49,9 @@ func (d *driver) cases(suspicions []*finding.Finding) []judge.Case {
 	}
 	d.found.adoptAcceptedKinds()
 	d.found.name()
-	whole := searchCase(d.program, d.evidence, d.budget, whyUnknown(d.program, d.evidence, d.budget, d.found))
+	unknown := whyUnknown(d.program, d.evidence, d.budget, d.found)
+	whole := searchCase(d.program, d.evidence, d.budget, unknown)
+	whole.Evidence = d.illustrate(unknown, whole.Repeat)
 	cases := []judge.Case{whole}
 	for i, f := range slices.Concat(d.found.list, suspicions) {
 		cases = append(cases, judge.Case{
@@ -56,6 +60,33 @@ func (d *driver) cases(suspicions []*finding.Finding) []judge.Case {
 		})
 	}
 	return cases
+}
+
+// illustrate returns the run that shows why a search has no verdict, or else the run of its one plan. It returns nil
+// if there is neither, or if a finding shows that run.
+func (d *driver) illustrate(unknown reason, repeat string) *judge.ShownRun {
+	p, o := d.program, cmp.Or(unknown.run, d.evidence.replayed)
+	if unknown.code == NoContention {
+		o = p.together[0]
+	} else if unknown.isSet() {
+		o = cmp.Or(o, p.alone, p.first)
+	}
+	isShownElsewhere := !unknown.isSet() && d.found.hasFailed()
+	if o == nil || len(o.Events)+len(o.Refusals) == 0 || d.budget.abandoned || isShownElsewhere {
+		return nil
+	}
+	if o == d.evidence.replayed {
+		repeat = p.Replay(&o.plan)
+	}
+	page := finding.NewPage(facts.Examine(o.Trace, p.profile), p.Name, unknown.text, repeat)
+	evidence := page.Evidence()
+	if p.SavePage != nil {
+		evidence.Report = p.SavePage(page)
+	}
+	if !unknown.isSet() && evidence.Report == "" {
+		return nil
+	}
+	return evidence
 }
 
 // searchCase returns the case that has the search's coverage, and the reason if it has no verdict.

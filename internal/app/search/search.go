@@ -50,6 +50,12 @@ type Search struct {
 	Planned func(runs int)
 	Ran     func()
 	Found   func(*finding.Finding)
+	// FirstRun, if set, gets the overview of the first run as soon as that has ended.
+	FirstRun func(overview []string)
+	// Broken, if set, gets the message of the first run without faults that breaks the invariant. It is not confirmed.
+	Broken func(workers int, message string)
+	// SavePage, if set, stores the page of a run that has no finding, and returns its path or "".
+	SavePage func(*finding.Page) string
 	// Listed, if set, gets the number of plans with one fault before the first of them runs.
 	Listed func(plans int)
 
@@ -62,6 +68,7 @@ type Search struct {
 	model    *serial.Model
 	suspects bool
 	log      *runLog
+	notices  *notices
 	// excused are the failures of a search without an invariant that have turned out to be only suspicions.
 	excused []*finding.Finding
 	// weighsDamage is true in the search that asks whether a misuse does any damage beyond a design limit.
@@ -77,6 +84,7 @@ func (s Search) Run(ctx context.Context, runner Runner) ([]*finding.Finding, []j
 	if s.ComparesRuns() {
 		s.log = &runLog{}
 	}
+	s.notices = &notices{}
 	for before := (tally{}); ; {
 		d, learned := s.drive(ctx, runner, before)
 		if excused := d.excuseLapses(ctx, learned, runner); len(excused) > 0 {
@@ -138,6 +146,9 @@ func (s Search) ComparesRuns() bool { return s.Serial || !s.HasInvariant() }
 
 // IsQuick reports whether the search leaves out plans. The replay of one plan does not.
 func (s Search) IsQuick() bool { return s.Quick && s.Only == nil }
+
+// needsNoEntry reports whether the search neither reads nor writes a baseline. With --first it writes none.
+func (s Search) needsNoEntry() bool { return s.First && s.Accepted == nil }
 
 // shard returns the plans that are this search's to run.
 func (s Search) shard(all []plan.Plan) (plans []plan.Plan) {

@@ -80,6 +80,6 @@ func (c *confirmer) noteUndecided(o *outcome) {
 	damaged := *o.Trace
 	damaged.Broken = o.Undecided
 	if c.program.Fenced || !c.executor.judge(o.plan, &damaged).isLimit() {
-		c.evidence.doubt = because(UndecidedRun, o.Undecided, c.program.Replay(&o.plan))
+		c.evidence.doubt = because(UndecidedRun, o.Undecided, c.program.Replay(&o.plan)).shownBy(o)
 	}
 }

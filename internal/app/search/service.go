@@ -28,12 +28,12 @@ func (service) objection(alone *outcome) reason {
 func (service) activeTime(alone *outcome) time.Duration { return facts.HandlingTime(alone.Trace) }
 
 func (service) failureOf(o *outcome, worker int) reason {
-	return because(RequestFails, describeResponses(o.Trace, worker), describeExit(o.Trace, worker))
+	return because(RequestFails, describeResponses(o.Trace, worker), describeExit(o.Trace, worker)).shownBy(o)
 }
 
 // whyNoLock prefers a doubt, such as a request that fails, because the handler may not have got as far as the lock.
 func (w service) whyNoLock(doubt reason, sample string) reason {
-	return cmp.Or(doubt, w.withDirections(because(NoLockInHandler, sample)))
+	return cmp.Or(doubt, w.withDirections(because(NoLockInHandler, w.adviseOnStore(), sample)))
 }
 
 // calmPlans also lets each command come first, and sends all requests to one replica.
@@ -95,12 +95,28 @@ func (n *planner) commandBehind(o *outcome, e *trace.Event) int {
 	return n.commandOf(o, max(arrivals, 1))
 }
 
+// weighRequestsOfSearch precedes the faults of a search, which are pointless if the requests do nothing.
+func (c *calibration) weighRequestsOfSearch() (result, error) {
+	if c.Only != nil || !c.mayPass() {
+		return result{}, nil
+	}
+	return c.weighRequests()
+}
+
+// weighRequestsOfReplay follows the run of a replay, because only a pass needs it.
+func (c *calibration) weighRequestsOfReplay() (result, error) {
+	if c.Only == nil || c.found.hasFailed() {
+		return result{}, nil
+	}
+	return c.weighRequests()
+}
+
 // weighRequests finds the commands that make the server neither lock nor write, as when they are
 // redirected to a login. The server's startup and background work must not pass for evidence.
 func (c *calibration) weighRequests() (r result, _ error) {
 	// offBeat keeps the request from coinciding with the server's timers, whose periods are round numbers.
 	const offBeat = 137 * time.Millisecond
-	if c.Commands == 0 || !c.mayPass() {
+	if c.Commands == 0 {
 		return r, nil
 	}
 	arrival := c.alone.LastRequest().Truncate(time.Second) + time.Second + offBeat
@@ -165,7 +181,7 @@ func describeResponses(t *trace.Trace, worker int) string {
 	for i := range t.Events {
 		e := &t.Events[i]
 		if isHTTP := e.Kind == trace.Received || e.Kind == trace.Response; isHTTP && e.Worker == worker {
-			parts = append(parts, format.Shorten(e.Shown, format.RequestLength))
+			parts = append(parts, strings.TrimSpace(format.Shorten(e.Shown, format.RequestLength)+" "+e.Body))
 		}
 	}
 	if len(parts) == 0 {

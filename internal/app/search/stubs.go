@@ -20,7 +20,8 @@ func (c *calibration) requireStubs() (r result, _ error) {
 	for _, o := range slices.Concat([]*outcome{c.alone}, c.otherCommands) {
 		if call, ok := c.callBeforeFailure(o); ok {
 			stub := outbound.ExampleStub(call.Shown)
-			return result{unproven: because(MissingStub, call.Shown, describeExit(o.Trace, call.Worker), stub)}, errStop
+			why := because(MissingStub, call.Shown, describeExit(o.Trace, call.Worker), stub)
+			return result{unproven: why.shownBy(o)}, errStop
 		}
 		for i := range o.Events {
 			if e := &o.Events[i]; e.DefaultAnswer && !slices.Contains(calls, e.Shown) {

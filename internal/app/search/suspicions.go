@@ -44,7 +44,7 @@ func (d *driver) suspicions(ctx context.Context, s Search, runner Runner) ([]*fi
 // maySuspect reports whether the search has no invariant, and has runs that can be compared with serial runs.
 func (d *driver) maySuspect() bool {
 	p := d.program
-	hasResults := p.alone != nil && p.alone.Observed && d.evidence.problem == nil
+	hasResults := p.alone != nil && p.alone.Observed && d.evidence.problem == nil && !p.isBlocked
 	return hasResults && p.unchecked && !p.Serial && p.Workers > 1
 }
 

@@ -26,6 +26,8 @@ type evidence struct {
 	// flaky is the last sign that equal runs have different results.
 	flaky   reason
 	problem *problem
+	// replayed is the run of the one plan that the user has asked for, or nil.
+	replayed *outcome
 	// refused is the first connection of a worker that was refused, or nil.
 	refused *trace.Refusal
 }
@@ -72,13 +74,21 @@ func (e *evidence) addRun(o *outcome) {
 		e.omit(RunRemark, remark)
 	}
 	for _, r := range o.Refusals {
-		advice := ""
-		if e.deployment.CouldAnswer(r.Address) {
-			advice = ". " + deployment.OutboundAdvice
-		}
-		e.omit(SideConnection, r.Address, advice)
+		e.omit(SideConnection, r.Address, e.explainRefusal(r))
 		e.refused = cmp.Or(e.refused, &r)
 	}
+}
+
+// explainRefusal returns why a connection was refused, with the option that would change that if there is one.
+func (e *evidence) explainRefusal(r trace.Refusal) string {
+	const unnamed = "that was not named with --real, so connections to it were refused"
+	switch {
+	case r.Protocol != "":
+		return "holdfast does not support " + r.Protocol + ", so connections to it were refused"
+	case e.deployment.CouldAnswer(r.Address):
+		return unnamed + ". " + deployment.OutboundAdvice
+	}
+	return unnamed
 }
 
 // addFault counts a run with a fault.
@@ -117,6 +127,8 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 		return reason{}
 	case e.whyUnproven().isSet():
 		return e.whyUnproven()
+	case e.doubt.code == UncomparedData: // without the comparison, nothing shows whether the workers compete
+		return e.doubt
 	case len(p.LockKeys) > 0 && len(p.profile.Locks) == 0:
 		return because(LockKeyUnmatched)
 	case lacksLock && p.wroteKeys:

@@ -201,10 +201,21 @@ func (w job) objection(alone *outcome) reason {
 func (job) activeTime(alone *outcome) time.Duration { return alone.LastActive(1) }
 
 func (job) failureOf(o *outcome, worker int) reason {
-	return because(ProgramFails, describeExit(o.Trace, worker))
+	return because(ProgramFails, describeExit(o.Trace, worker)).shownBy(o)
 }
 
-func (w job) whyNoLock(reason, string) reason { return w.withDirections(because(NoLock)) }
+func (w job) whyNoLock(reason, string) reason {
+	return w.withDirections(because(NoLock, w.adviseOnStore()))
+}
+
+// adviseOnStore returns the beginning of the advice for a program without a lock. It is empty if the program has found
+// its servers.
+func (n *planner) adviseOnStore() string {
+	if n.usesStore {
+		return ""
+	}
+	return "uses the Redis in REDIS_URL, or a database of --postgres or --real, and that it "
+}
 
 // arrivals lets the workers come one after the other, during the first worker's work, and after its lease.
 func (w job) arrivals(alone *facts.Facts) [][]time.Duration {

@@ -52,6 +52,9 @@ func (k Kind) traits() trait {
 // IsSQL reports whether the requests are SQL statements, whose objects are tables.
 func (k Kind) IsSQL() bool { return k.traits()&sql != 0 }
 
+// IsStore reports whether the requests go to Redis or to a database.
+func (k Kind) IsStore() bool { return k == Redis || k.IsSQL() }
+
 // IsCall reports whether the requests are calls that do not show which data they use. Any of them may have an
 // effect, and all of them count as uses of the same data.
 func (k Kind) IsCall() bool { return k.traits()&call != 0 }
@@ -111,8 +114,12 @@ type Event struct {
 	// Stubbed is true if holdfast has answered a call in HTTP, and DefaultAnswer if the user has no stub for it.
 	Stubbed       bool `json:",omitempty"`
 	DefaultAnswer bool `json:",omitempty"`
-	// Status is the HTTP status of a response.
-	Status int `json:",omitempty"`
+	// Status is the HTTP status of a response. Body is the start of its body as one line, without secrets. Only a run
+	// without faults has it, and only reports use it.
+	Status int    `json:",omitempty"`
+	Body   string `json:",omitempty"`
+	// Thrown is the source line at which a printed exception was raised. Only the first of equal lines has it.
+	Thrown string `json:",omitempty"`
 	// Pause is the length of the pause that begins at a note.
 	Pause time.Duration `json:",omitempty"`
 	// Times are the times of day that the request carries, as Unix times in milliseconds.
@@ -189,6 +196,9 @@ func (e *Event) IsRequest() bool { return e.Request > 0 }
 
 // IsStartup reports whether the event belongs to the startup of a service, before the run's time begins.
 func (e *Event) IsStartup() bool { return e.At < 0 }
+
+// IsError reports whether the event is a printed line with the message of an exception.
+func (e *Event) IsError() bool { return e.Got(Exception|ErrorMessage) && !e.Got(Detail) }
 
 // End returns when the event was over, as far as its worker knows.
 func (e *Event) End() time.Duration { return max(e.At, e.Answered) }

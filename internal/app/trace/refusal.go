@@ -11,4 +11,6 @@ type Refusal struct {
 	// Absent is true for a Unix socket that does not exist, to which the program could not connect
 	// without holdfast either.
 	Absent bool `json:",omitempty"`
+	// Protocol names what such an address usually speaks, if holdfast does not support that.
+	Protocol string `json:",omitempty"`
 }

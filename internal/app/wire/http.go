@@ -69,10 +69,24 @@ func (d *http1) Replies(b []byte) (replies []Reply) {
 		case method != "HEAD" && status != "204" && status != "304":
 			d.received.skipBody(h, untilClosed)
 		}
-		d.methods = d.methods[1:]
+		d.methods, d.received.body = d.methods[1:], nil
 		replies = append(replies, plainReply(status))
 	}
 }
+
+// ResponseDecoder is a decoder for HTTP that keeps the start of a body.
+type ResponseDecoder interface {
+	Decoder
+	// Body returns the start of the latest reply's body, as far as it has been decoded.
+	Body() []byte
+}
+
+// NewResponseDecoder returns a decoder that keeps so many bytes of each reply's body.
+func NewResponseDecoder(bodyLength int) ResponseDecoder {
+	return &http1{received: httpStream{maxBody: bodyLength}}
+}
+
+func (d *http1) Body() []byte { return d.received.body }
 
 const untilClosed = math.MaxInt
 
@@ -89,12 +103,17 @@ type httpStream struct {
 	head     httpHead
 	skip     int // the rest of a body or a chunk
 	inChunks bool
+	// body has up to maxBody bytes of the latest body.
+	body    []byte
+	maxBody int
 }
 
 // next returns the next complete head. Lines before a start line, such as trailers, are skipped.
 func (s *httpStream) next(startLine *regexp.Regexp) (httpHead, bool) {
 	for {
-		s.skip -= len(s.take(s.skip))
+		content := s.take(s.skip)
+		s.skip -= len(content)
+		s.body = append(s.body, content[:min(len(content), s.maxBody-len(s.body))]...)
 		line, ok := s.line()
 		switch {
 		case !ok:

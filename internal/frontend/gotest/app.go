@@ -145,6 +145,8 @@ func Check(t *testing.T, a App) {
 	if !plans.load() {
 		return
 	}
+	secrets := secret.NewRedactor(a.Real, os.Environ())
+	search.SavePage = func(page *finding.Page) string { return savePage(t, page, secrets) }
 	oneApp.Lock()
 	play.Silence()
 	appsearch.StartBudget(&search) // waiting for parallel tests does not spend it
@@ -153,7 +155,7 @@ func Check(t *testing.T, a App) {
 	})
 	oneApp.Unlock()
 	for _, f := range findings {
-		must(t, saveTimeline(t, f, secret.NewRedactor(a.Real, os.Environ())))
+		must(t, saveTimeline(t, f, secrets))
 	}
 	adviseFields(cases[0].Run)
 	for i, omitted := range cases[0].Omitted {
@@ -176,7 +178,7 @@ func Check(t *testing.T, a App) {
 
 // saveTimeline writes a finding's HTML page if go test keeps artifacts.
 func saveTimeline(t *testing.T, f *finding.Finding, secrets secret.Redactor) error {
-	if f.Timeline == nil || flagValue("test.artifacts") != "true" {
+	if f.Timeline == nil || !keepsArtifacts() {
 		return nil
 	}
 	f.Run.Report = filepath.Join(t.ArtifactDir(), f.Name+".html")
@@ -188,3 +190,20 @@ func saveTimeline(t *testing.T, f *finding.Finding, secrets secret.Redactor) err
 	}
 	return err
 }
+
+// savePage is [saveTimeline] for a run that has no finding. It returns the path, or "".
+func savePage(t *testing.T, page *finding.Page, secrets secret.Redactor) string {
+	if !keepsArtifacts() {
+		return ""
+	}
+	path := filepath.Join(t.ArtifactDir(), page.Name()+".html")
+	page.Quote(".", secrets)
+	var content bytes.Buffer
+	if err := errors.Join(page.WriteHTML(&content), os.WriteFile(path, content.Bytes(), 0o666)); err != nil {
+		t.Error(err)
+		return ""
+	}
+	return path
+}
+
+func keepsArtifacts() bool { return flagValue("test.artifacts") == "true" }

@@ -52,6 +52,8 @@ type Case struct {
 	OmittedCodes []Reason `json:"omitted_codes,omitempty"`
 	// Coverage is set for the search of an application.
 	Coverage *Coverage `json:"coverage,omitempty"`
+	// Evidence is set for the search of an application that has no verdict, or whose one plan has passed.
+	Evidence *ShownRun `json:"evidence,omitempty"`
 	// Calls is set for the search of a lock.
 	Calls *Calls `json:"calls,omitempty"`
 	// Varies is true if the search has seen a run of the lock differ from its replay.
@@ -63,6 +65,15 @@ type Case struct {
 	Repeat string `json:"repeat"`
 	// Run is nil if the case was not run.
 	Run *Run `json:"run,omitempty"`
+}
+
+// ShownRun is what a report shows of an application's run that has no finding.
+type ShownRun struct {
+	// Overview has a line for each topic, such as the locks that were taken. Like Schedule, it is empty for a pass.
+	Overview []string       `json:"overview,omitempty"`
+	Schedule []checker.Step `json:"schedule,omitempty"`
+	// Report is the path of the run's page, if one was written.
+	Report string `json:"report,omitempty"`
 }
 
 // Calls is what the search of a lock has seen its calls do.

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // effectNames has the name of each effect in a line such as "0.003 w1 FAULT paused 6s".
@@ -157,7 +158,9 @@ func (r *reader) readStep(index int) (err error) {
 	case "receives":
 		r.Record(s.worker, trace.Received, s.what)
 	case "responds":
-		r.Record(s.worker, trace.Response, s.what).Status = number(rest)
+		status, body, _ := strings.Cut(rest, " ")
+		response := r.Record(s.worker, trace.Response, verb+" "+status)
+		response.Status, response.Body = number(status), body
 	case "starts":
 		r.Record(s.worker, trace.Note, verb).Verb = trace.Start
 	case "exits":
@@ -226,7 +229,9 @@ func (r *reader) refuse(s step, address string) {
 	if i := slices.IndexFunc(r.Refusals, isSame); i >= 0 {
 		r.Refusals[i].Last = s.at
 	} else {
-		r.Refusals = append(r.Refusals, trace.Refusal{Worker: s.worker, Address: address, First: s.at, Last: s.at})
+		r.Refusals = append(r.Refusals, trace.Refusal{
+			Worker: s.worker, Address: address, First: s.at, Last: s.at, Protocol: wire.UnsupportedAt(address),
+		})
 	}
 }
 
