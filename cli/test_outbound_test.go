@@ -140,6 +140,17 @@ func TestPostgresWithTLS(t *testing.T) {
 		want(t, reports.ExitViolation, "no-common-lock", "counter")
 }
 
+func TestPostgresWithChannelBinding(t *testing.T) {
+	test := func(script string) result {
+		return testOutbound(t, needPostgres(t), "--postgres", "--once", "4711", "--plan=0s,1s/10s", "--", "sh", "-c",
+			script+` -XAtc 'SELECT 4711'`)
+	}
+	const settings = "sslmode=require&channel_binding=require"
+	test(`psql 'postgres://shop:p%40ss-w0rd@db.test/shop?`+settings+`'`).want(t, reports.ExitViolation, "printed twice")
+	test(`export PGPASSWORD="$(echo a | tr a b)"; psql 'postgres://db.test/shop?`+settings+`'`).
+		want(t, reports.ExitUnknown, "channel_binding=require", "DB_PASSWORD")
+}
+
 // testSeats tests a variant of a service with requests that arrive together.
 func testSeats(t *testing.T, env []string, variant string, flags ...string) result {
 	t.Helper()

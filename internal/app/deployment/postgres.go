@@ -56,7 +56,7 @@ func PostgresEnvironment(socketDir string) []string {
 	}
 	return []string{
 		"DATABASE_URL=" + u.String(), "JDBC_DATABASE_URL=jdbc:postgresql://" + location + "?user=" + wire.ManagedName,
-		"PGHOST=" + cmp.Or(socketDir, host), "PGPORT=" + port, "PGSSLMODE=disable",
+		"PGHOST=" + cmp.Or(socketDir, host), "PGPORT=" + port, "PGSSLMODE=disable", "PGCHANNELBINDING=disable",
 		"PGUSER=" + wire.ManagedName, "PGPASSWORD=unused", "PGDATABASE=" + wire.ManagedName,
 	}
 }

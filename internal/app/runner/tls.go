@@ -26,6 +26,18 @@ func AcceptTLS(conn net.Conn, isFirstWrite bool) (host string, ok bool) {
 	return host, isFirstWrite || t.isNegotiating.Swap(false)
 }
 
+// UsesManagedServer reports whether a connection of [Client.Dial] leads to holdfast's own PostgreSQL.
+func (c *Client) UsesManagedServer(conn net.Conn) bool {
+	t, ok := conn.(*tap)
+	return ok && t.kind == trace.Postgres && c.Postgres
+}
+
+// RequireBinding repeats the run, because a client has refused a login without channel binding.
+func (c *Client) RequireBinding() {
+	c.run.locked(func() { c.run.RequiresBinding = true })
+	c.Repeat()
+}
+
 // noteNegotiation is called with each write, and notes a request for TLS that is to be granted.
 func (t *tap) noteNegotiation(b []byte) {
 	t.isNegotiating.Store(t.kind == trace.Postgres && t.client.RequiresTLS && wire.IsPostgresTLSRequest(b))

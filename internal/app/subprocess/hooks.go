@@ -4,13 +4,10 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/tlsproxy"
 )
 
@@ -45,14 +42,6 @@ func InstallHooks(dir string) (*Hooks, error) {
 	}
 	h.trust, err = h.authority.Install(dir)
 	return h, err
-}
-
-// acceptTLS is [virtual.Application.AcceptTLS].
-func (h *Hooks) acceptTLS(conn net.Conn, isFirstWrite bool) virtual.TLSSession {
-	if host, ok := runner.AcceptTLS(conn, isFirstWrite); ok {
-		return h.authority.NewSession(host)
-	}
-	return nil
 }
 
 // jvmOptions suit a JVM that lives for a moment. By default ThreadLocalRandom is seeded from the

@@ -24,11 +24,14 @@ type Session struct {
 	held []byte
 	// plain is what the client has sent, and records are for the client.
 	plain, records bytes.Buffer
-	err            error
+	// hasReplied is true once the server has sent any plain text.
+	hasReplied, isClosed bool
+	err                  error
 }
 
-// NewSession returns a session with a client that has dialed a host. It must be closed.
-func (a *Authority) NewSession(host string) *Session {
+// NewSession returns a session with a client that has dialed a host. It must be closed. binding is nil unless the
+// server is holdfast's own PostgreSQL.
+func (a *Authority) NewSession(host string, binding *ChannelBinding) *Session {
 	config := &tls.Config{
 		Rand: constant{}, SessionTicketsDisabled: true, DynamicRecordSizingDisabled: true,
 		CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256},
@@ -38,11 +41,13 @@ func (a *Authority) NewSession(host string) *Session {
 		},
 	}
 	s := &Session{}
-	s.parser = incremental.New(func(r io.Reader) { s.serve(tls.Server(transport{nil, r, &s.records}, config)) })
+	s.parser = incremental.New(func(r io.Reader) {
+		s.serve(tls.Server(transport{nil, r, &s.records}, config), binding)
+	})
 	return s
 }
 
-func (s *Session) serve(conn *tls.Conn) {
+func (s *Session) serve(conn *tls.Conn, binding *ChannelBinding) {
 	if err := conn.Handshake(); err != nil {
 		const advice = "The client must accept HTTP/1.1 and the authority in $SSL_CERT_FILE; " +
 			"see docs/how-to/outbound.md#tls"
@@ -51,18 +56,28 @@ func (s *Session) serve(conn *tls.Conn) {
 	}
 	s.conn = conn
 	s.write(s.held)
+	if binding != nil {
+		s.servePostgres(binding)
+	} else {
+		s.relay()
+	}
+	_ = conn.CloseWrite() // some clients wait for that; the transport cannot fail
+}
+
+// relay collects the client's plain text. It returns its size, and reports whether the client has ended the session.
+func (s *Session) relay() (count int, isEnded bool) {
 	for buffer := make([]byte, 16<<10); ; {
-		n, err := conn.Read(buffer)
+		n, err := s.conn.Read(buffer)
 		s.plain.Write(buffer[:n])
+		count += n
 		if err != nil {
-			_ = conn.CloseWrite() // some clients wait for that; the transport cannot fail
-			return
+			return count, !s.isClosed
 		}
 	}
 }
 
 // Decrypt takes bytes from the client. It returns their plain text, and the session's own reply to them. The error
-// is that of the handshake.
+// is that of the handshake or the login.
 func (s *Session) Decrypt(b []byte) (plain, reply []byte, err error) {
 	if s.conn == nil {
 		defer allowConstantKeys()()
@@ -73,6 +88,7 @@ func (s *Session) Decrypt(b []byte) (plain, reply []byte, err error) {
 
 // Encrypt returns the bytes that carry a plain text to the client.
 func (s *Session) Encrypt(plain []byte) []byte {
+	s.hasReplied = true
 	if s.conn == nil {
 		s.held = append(s.held, plain...)
 		return nil
@@ -86,7 +102,10 @@ func (s *Session) write(plain []byte) {
 }
 
 // Close ends the session without a word to the client.
-func (s *Session) Close() { s.parser.Stop() }
+func (s *Session) Close() {
+	s.isClosed = true
+	s.parser.Stop()
+}
 
 func take(b *bytes.Buffer) []byte { return bytes.Clone(b.Next(b.Len())) }
 

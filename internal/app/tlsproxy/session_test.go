@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 // wire is a client's connection to a session.
@@ -20,6 +21,8 @@ type wire struct {
 	inbox        bytes.Buffer
 	err          error
 }
+
+func (w *wire) SetWriteDeadline(time.Time) error { return nil }
 
 func (w *wire) Read(b []byte) (int, error) { return w.inbox.Read(b) }
 
@@ -48,7 +51,7 @@ func install(t *testing.T) (a *Authority, roots *x509.CertPool, dir string) {
 }
 
 func dial(t *testing.T, a *Authority, config *tls.Config) (*wire, *tls.Conn) {
-	w := &wire{session: a.NewSession(config.ServerName)}
+	w := &wire{session: a.NewSession(config.ServerName, nil)}
 	t.Cleanup(w.session.Close)
 	return w, tls.Client(w, config)
 }
@@ -97,7 +100,7 @@ func TestHandshakesRepeat(t *testing.T) {
 		t.Fatal(err)
 	}
 	answer := func() []byte {
-		s := a.NewSession("pay.test")
+		s := a.NewSession("pay.test", nil)
 		defer s.Close()
 		_, reply, _ := s.Decrypt(w.hello)
 		return reply

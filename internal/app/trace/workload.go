@@ -87,6 +87,8 @@ type Calibration struct {
 type Network struct {
 	// RequiresTLS is true if a client of PostgreSQL does not connect without TLS.
 	RequiresTLS bool `json:",omitempty"`
+	// RequiresBinding is true if such a client also requires channel binding.
+	RequiresBinding bool `json:",omitempty"`
 	// OwnPorts are ports at which the application calls itself before it listens. No stub answers there.
 	OwnPorts []int `json:",omitempty"`
 	// WebServers are addresses whose HTTP clients are silent at first, as if they waited for a mail server.
