@@ -29,44 +29,78 @@ func (m *Model) lostUpdate(r result, peers []reference) (doubt *difference) {
 	return doubt
 }
 
-// compareContents compares an object with the peers that have made the same writes to it. Without counting the writes,
-// a lost update would equal the serial run of fewer workers. Unless isExact is true, other contents may have a harmless
-// reason, such as the order of jobs. The run must then also show an overwrite, or a write too many.
-func (m *Model) compareContents(r result, peers []reference, object string, isExact bool) *difference {
-	got, guard := r.itemsOf(object), m.objects[object].guard
+// comparison is how an object in a run compares with the peers that have made the same writes to it. Without counting
+// the writes, a lost update would equal the serial run of fewer workers.
+type comparison struct {
+	// like are those peers. If isSurplus is true, the run has made more writes than they have.
+	like      []reference
+	isSurplus bool
+	// differs is true if there are such peers, and all of them have left other contents.
+	differs bool
+}
+
+func (m *Model) compareWithPeers(r result, peers []reference, object string) comparison {
 	like, isSurplus := withSameWrites(r, peers, object)
-	isUnlimited := guard == unguarded || !r.keeps(guard) || m.recurring[object] || m.countsAttempts(r, object)
-	if isSurplus && (isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))) {
+	if isSurplus && m.permitsWrites(r, peers, object) {
 		like = nil
 	}
 	withConstants := isSurplus || !m.hasArrivals() // each serial run of a consumer may do all the work
-	contents := m.contents(got, withConstants)
-	differs := len(like) > 0 && !slices.ContainsFunc(like, func(peer reference) bool {
+	contents := m.contents(r.itemsOf(object), withConstants)
+	explains := func(peer reference) bool {
 		return m.loses(peer.result, object) || slices.Equal(m.contents(peer.itemsOf(object), withConstants), contents)
-	})
-	if differs && isExact && guard == protected {
-		return r.wrongContents(object, like[0])
 	}
+	return comparison{like, isSurplus, len(like) > 0 && !slices.ContainsFunc(like, explains)}
+}
+
+// permitsWrites reports whether a run may write an object as often as it has.
+func (m *Model) permitsWrites(r result, peers []reference, object string) bool {
+	guard := m.objects[object].guard
+	isUnlimited := guard == unguarded || !r.keeps(guard) || m.recurring[object] || m.countsAttempts(r, object)
+	return isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))
+}
+
+// compareContents judges the contents of an object. Unless isExact is true, other contents may have a harmless reason,
+// such as the order of jobs. The run must then also show an overwrite, or a write too many.
+func (m *Model) compareContents(r result, peers []reference, object string, isExact bool) *difference {
+	c := m.compareWithPeers(r, peers, object)
+	recordsContention := c.differs && (m.recordsRefusal(r, object) || m.recordsWait(r, object))
+	if !c.differs || !isExact || m.objects[object].guard != protected || recordsContention {
+		return m.findEvidence(r, object, c)
+	}
+	if c.isSurplus || !r.isReordered(object) {
+		return r.wrongContents(object, c.like[0])
+	}
+	replaces := slices.ContainsFunc(r.writesTo(object), func(w write) bool { return !w.adds })
+	if d := m.findEvidence(r, object, c); d != nil || !replaces {
+		return d
+	}
+	return undecided(slices.Concat(r.itemsOf(object), c.like[0].itemsOf(object)),
+		"the workers have done their jobs in another order than they took them, which leaves other contents in %s")
+}
+
+// findEvidence looks for an overwrite, or a write too many, that has damaged an object.
+func (m *Model) findEvidence(r result, object string, c comparison) *difference {
+	got, guard := r.itemsOf(object), m.objects[object].guard
 	isCache := slices.ContainsFunc(got, func(it item) bool { return it.Expires })
 	if len(got) == 0 || (isCache && guard != protected) {
 		return nil
 	}
-	stale := r.findOverwrite(object)
-	switch {
-	case differs && stale != nil && !isSurplus && !m.isPartial:
-		return r.wrongContents(object, like[0])
-	case differs && isSurplus && !isCache:
-		if d := m.repeatedUpdate(r, object, like[0]); d != nil {
+	if c.differs && c.isSurplus && !isCache {
+		if d := m.repeatedUpdate(r, object, c.like[0]); d != nil {
 			return d
 		}
 	}
+	stale := r.findOverwrite(object)
 	if stale == nil {
 		return nil
+	}
+	if c.differs && !c.isSurplus && !m.isPartial {
+		return r.wrongContents(object, c.like[0])
 	}
 	if d, isKnown := m.compareTrend(r, object); isKnown {
 		return d
 	}
-	isVerified := len(like) > 0 && !differs && m.accumulates(object)
+	isVerified := len(c.like) > 0 && !c.differs && m.accumulates(object)
 	mayHideLoss := m.accumulates(object) || (guard == protected && m.hasAccidents(got))
 	if isVerified || !mayHideLoss || isCache || stale.first.site != stale.second.site {
 		return nil

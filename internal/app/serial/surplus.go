@@ -118,8 +118,7 @@ func (m *Model) surplus(r result, peers []reference) *difference {
 			continue
 		}
 		for _, x := range m.measuresOf(shape) {
-			namesWorker := len(m.anonymous(items[0]).values) < len(items[0].values)
-			if x.byIdentity && namesWorker && r.reusesReplica() {
+			if x.byIdentity && m.mayLookAlike(r, items[0]) {
 				continue
 			}
 			count := counting(shape, x.counted)
@@ -137,6 +136,12 @@ func (m *Model) surplus(r result, peers []reference) *difference {
 		}
 	}
 	return nil
+}
+
+// mayLookAlike reports whether items like this one may be equal in a run, although they stand for different work.
+func (m *Model) mayLookAlike(r result, it item) bool {
+	namesWorker := len(m.anonymous(it).values) < len(it.values)
+	return (namesWorker && r.reusesReplica()) || (it.isData() && m.recordsRefusal(r, it.object))
 }
 
 // reusesReplica reports whether one replica has had several turns, which it has in no serial run of its program.
@@ -159,18 +164,13 @@ func (r result) keeps(g guard) bool {
 // reportsSetback reports whether a call has words that no serial run has sent, and its worker has met a fault or a
 // refusal. One webhook may get both the result and an alert. A call whose reply was lost is rather being repeated.
 func (m *Model) reportsSetback(r result, it item) bool {
-	if it.Kind != trace.CallItem {
-		return false
-	}
-	hasSameWords := func(other item) bool { return other.wording == it.wording }
-	sendsThem := func(s reference) bool { return slices.ContainsFunc(s.items[it.shape], hasSameWords) }
-	if slices.ContainsFunc(m.runs, sendsThem) {
+	if it.Kind != trace.CallItem || m.hasWords(it) {
 		return false
 	}
 	call := &r.Events[it.Event]
 	isEarlier := func(event int) bool { return event < it.Event && r.Events[event].Worker == call.Worker }
 	isSetback := func(f trace.Fault) bool { return isEarlier(f.Event) && r.Events[f.Event].Site != call.Site }
-	return slices.ContainsFunc(r.Refused, isEarlier) || slices.ContainsFunc(r.Faults, isSetback)
+	return r.followsRefusal(it.Event) || slices.ContainsFunc(r.Faults, isSetback)
 }
 
 // isAbandoned reports whether a line has only announced work that a fault then cut short.

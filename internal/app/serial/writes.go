@@ -17,6 +17,8 @@ type write struct {
 	event int
 	// at is when the request was sent, or the commit of its transaction.
 	at time.Duration
+	// executed is when the server has made the change. It is 0 for a file.
+	executed time.Duration
 	// target is the key, the file or the table as requests name it. object is its shape, and name has no secrets.
 	target, object, name string
 	// parts identify the changed fields of a hash or rows of a table, if they are known.
@@ -67,8 +69,8 @@ func writesOfKeys(f *facts.Facts) (all []write) {
 			continue
 		}
 		all = append(all, write{
-			event: a.Event, at: f.Events[a.Event].At, target: a.Key.Name, name: a.Key.Shown, parts: a.Fields,
-			adds: a.Verb.Has(trace.Add | trace.Take | trace.Claim),
+			event: a.Event, at: f.Events[a.Event].At, executed: a.At, target: a.Key.Name, name: a.Key.Shown,
+			parts: a.Fields, adds: a.Verb.Has(trace.Add | trace.Take | trace.Claim),
 		})
 	}
 	return all
@@ -79,7 +81,7 @@ func writesOfTable(f *facts.Facts, event int, table string) (all []write) {
 	e := &f.Events[event]
 	isReported := f.ReportsRows && e.AllRows
 	w := write{
-		event: event, at: e.At, target: table, adds: adjustsColumn(e.Shown),
+		event: event, at: e.At, executed: e.End(), target: table, adds: adjustsColumn(e.Shown),
 		isUnread: !isReported && !isUnreportedInsert(f, event),
 	}
 	if commit := f.CommitOf(event); commit >= 0 {
