@@ -57,7 +57,8 @@ func (r *run) recordState() {
 		}
 	}
 	s.Unread = append(s.Unread, r.Files...)
-	if s.Observed = len(s.Items) <= trace.MaxItems; s.Observed {
+	s.Observed = len(s.Items) <= trace.MaxItems
+	if r.IsTooLarge = !s.Observed; s.Observed {
 		r.State = s.State
 	}
 }

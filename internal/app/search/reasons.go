@@ -100,6 +100,7 @@ const (
 	NoSecondHolder      judge.Reason = "no-second-holder"
 	UncheckedLease      judge.Reason = "unchecked-lease"
 	DefaultAnswers      judge.Reason = "default-answers"
+	TooMuchData         judge.Reason = "too-much-data"
 )
 
 const (
@@ -205,6 +206,8 @@ var wording = map[judge.Reason]string{
 	NothingCompared: "--serial has nothing to compare: runs of one worker at a time put no limit on anything that " +
 		"a worker stores, calls or prints under its lock. If the effect is a call or a mail, add --outbound",
 	DefaultAnswers: "what the program does with the real answer to %s: it got 200 and {}. --stubs sets another",
+	TooMuchData: "the comparison with serial runs: a run has left more than %d keys, rows and lines. " +
+		"Give the program less data",
 
 	FailsWithoutFault: "faults: none was injected, because the %s breaks without one. Fix that first",
 	NoInvariant: "whether the data stays correct: only the locking was judged, " +

@@ -71,6 +71,9 @@ func (e *evidence) addRun(o *outcome) {
 	for _, remark := range o.Remarks {
 		e.omit(RunRemark, remark)
 	}
+	if o.IsTooLarge {
+		e.omit(TooMuchData, trace.MaxItems)
+	}
 	for _, r := range o.Refusals {
 		advice := ""
 		if e.deployment.CouldAnswer(r.Address) {

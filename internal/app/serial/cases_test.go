@@ -13,9 +13,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/textcase"
 )
 
-// In these text cases, the heading of a program's run has the order of its workers, as in "-- 2 1", or is
-// "-- varied". A line such as "leaves stock = 4" states a key at the end of a run, and "leaves log has done" an
-// element of a list. The lines that begin with "sends" have the bodies of the run's calls.
+// In these text cases, the heading of a program's run has the order of its workers, as in "-- 2 1" or
+// "-- 1 2 spread", or is "-- varied". A line such as "leaves stock = 4" states a key at the end of a run, and
+// "leaves log has done" an element of a list. Lines that begin with "sends" have the bodies of the calls.
 func TestCases(t *testing.T) {
 	textcase.Walk(t, "testdata", func(*testing.T) func(*datadriven.TestData) ([]string, error) {
 		return new(cases).answer
@@ -88,11 +88,12 @@ func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
 			continue
 		}
 		var order []int
-		for word := range strings.FieldsSeq(run.Name) {
+		numbers, isSpread := strings.CutSuffix(run.Name, " spread")
+		for word := range strings.FieldsSeq(numbers) {
 			worker, _ := strconv.Atoi(word)
 			order = append(order, worker)
 		}
-		e.Runs = append(e.Runs, serial.Run{Trace: run.Trace, Order: order, Length: run.Stop})
+		e.Runs = append(e.Runs, serial.Run{Trace: run.Trace, Order: order, Length: run.Stop, IsSpread: isSpread})
 	}
 	c.model = serial.NewModel(e)
 	lines := []string{"compares: " + strings.Join(c.model.Compared(), ", ")}

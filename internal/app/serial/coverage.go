@@ -3,7 +3,6 @@ package serial
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -44,7 +43,7 @@ func (m *Model) examplesOf(object string) []item {
 func (m *Model) canMultiply(it item) bool {
 	isNewName := func(v value) bool {
 		at := position{it.group, v.name}
-		return !strings.Contains(v.name, fieldSeparator) && (m.varies(at, v.text) || !m.isConstant(at))
+		return v.isOfSubject() && (m.varies(at, v.text) || !m.isConstant(at))
 	}
 	return !it.isData() || it.IsElement || slices.ContainsFunc(it.values, isNewName)
 }

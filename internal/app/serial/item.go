@@ -13,6 +13,7 @@ package serial
 
 import (
 	"fmt"
+	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -61,8 +62,17 @@ type value struct {
 	isWhole bool
 }
 
+// isOfSubject reports whether the value is a part of a name, such as a key or a URL.
+func (v value) isOfSubject() bool { return !strings.Contains(v.name, fieldSeparator) }
+
 // isData reports whether the item is stored. Any other item has an event.
 func (it *item) isData() bool { return it.object != "" }
+
+// isIdempotent reports whether the item is a call whose repetition has no further effect.
+func (it *item) isIdempotent() bool {
+	method, _, _ := strings.Cut(it.Shown, " ")
+	return it.Kind == trace.CallItem && (method == http.MethodPut || method == http.MethodDelete)
+}
 
 func shapeOf(text string) string { return anyValue.ReplaceAllLiteralString(text, "#") }
 
@@ -145,14 +155,23 @@ type result struct {
 	writes []write
 }
 
-// resultOf leaves out the items that the user has exempted.
+// resultOf leaves out the items that the user has exempted, and the repetitions of an idempotent call.
 func (m *Model) resultOf(t *trace.Trace) result {
 	f := facts.Examine(t, m.profile)
 	r := result{Facts: f, all: m.masks.rowsOf(f), items: map[string][]item{}, writes: m.masks.writesOf(f)}
 	for _, raw := range slices.Concat(f.Items, itemsOfEvents(f)) {
 		r.all = append(r.all, m.masks.itemsOf(raw)...)
 	}
-	r.all = slices.DeleteFunc(r.all, func(it item) bool { return matchesAny(m.ignored, it.Name, it.Shown, it.table) })
+	isSent := map[string]bool{}
+	r.all = slices.DeleteFunc(r.all, func(it item) bool {
+		if it.isIdempotent() {
+			if isSent[it.Text] {
+				return true
+			}
+			isSent[it.Text] = true
+		}
+		return matchesAny(m.ignored, it.Name, it.Shown, it.table)
+	})
 	for _, it := range r.all {
 		r.items[it.shape] = append(r.items[it.shape], it)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -200,16 +201,25 @@ func (r result) itemsOf(object string) (items []item) {
 	return items
 }
 
+// foreignKey matches the name of a column that may have another row's key. A sequence gives those keys other gaps in
+// another order.
+var foreignKey = regexp.MustCompile(`(?:_id|[a-z]Id)` + fieldSeparator + `$`)
+
 // contents describes the items of an object by their words and their columns, because workers that take several
 // turns may combine the values in any way. A value on which all serial runs agree may be a measured duration, so it
 // counts only on request.
 func (m *Model) contents(items []item, withConstants bool) (parts []string) {
+	isNewRow := map[string]bool{}
 	for _, it := range items {
 		parts = append(parts, it.group+it.wording)
+		isNewRow[it.group] = it.Kind == trace.RowItem && it.IsElement
 	}
 	for at, texts := range columnsOf(items) {
-		isNoise := m.varies(at, texts[0]) || m.namesWorker[at]
-		if !isNoise && (withConstants || !m.isConstant(at)) {
+		switch {
+		case m.varies(at, texts[0]), m.namesWorker[at], !withConstants && m.isConstant(at):
+		case isNewRow[at.group] && foreignKey.MatchString(at.name): // only equal values mean anything
+			parts = append(parts, fmt.Sprint(at, len(slices.Compact(texts))))
+		default:
 			parts = append(parts, fmt.Sprint(at, texts))
 		}
 	}

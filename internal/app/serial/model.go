@@ -112,6 +112,11 @@ func (m *Model) singles() []reference {
 	return slices.DeleteFunc(slices.Clone(m.runs), func(r reference) bool { return len(r.order) != 1 })
 }
 
+// unspread returns the runs in which the workers follow each other closely.
+func (m *Model) unspread() []reference {
+	return slices.DeleteFunc(slices.Clone(m.runs), func(r reference) bool { return r.isSpread })
+}
+
 // hasArrivals reports whether the work comes with requests or jobs, and not from the setup or a schedule alone.
 func (m *Model) hasArrivals() bool {
 	return m.profile.Workload.Has(trace.Job) || m.profile.Commands > 0 || !m.loops

@@ -122,6 +122,11 @@ func (m *Model) isAccidental(it item, v value) bool {
 	return m.isRandom[at] || m.namesWorker[at] || preciseTime.MatchString(v.text) || isLogTime
 }
 
+// hasAccidentalSubject reports whether the same work would be done under another name, as in "PUT /transfers/RANDOM".
+func (m *Model) hasAccidentalSubject(it item) bool {
+	return slices.ContainsFunc(it.values, func(v value) bool { return v.isOfSubject() && m.isAccidental(it, v) })
+}
+
 // identity is equal for two items of one shape that stand for the same work.
 func (m *Model) identity(it item) string {
 	isAccidental := func(v value) bool { return m.isAccidental(it, v) }

@@ -2,7 +2,7 @@ package serial
 
 import (
 	"cmp"
-	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -65,12 +65,12 @@ func (m *Model) learnLocks(r reference) {
 	}
 }
 
-// guardOf returns the guard of an event. count returns the number of such events in a run.
-func (m *Model) guardOf(r reference, event int, count func(result) int) guard {
+// guardOf returns the guard of an event. count returns the number of such events in each of some runs.
+func (m *Model) guardOf(r reference, event int, runs []reference, count func(result) int) guard {
 	if !m.takesLock[r.ProgramOf(r.Events[event].Worker)] || r.IsLocked(event) || r.followsLock(event) {
 		return protected
 	}
-	if greatest(m.runs, count) == greatest(m.singles(), count) {
+	if greatest(runs, count) == greatest(m.singles(), count) {
 		return gated
 	}
 	return unguarded
@@ -102,7 +102,7 @@ func (m *Model) learnObjects(r reference) {
 		if isExempt || isQueue[w.target] || m.byClock[w.kind()] || r.isStartup(w.event) {
 			continue
 		}
-		guard := m.guardOf(r, w.event, countWrites(w.object))
+		guard := m.guardOf(r, w.event, m.runs, countWrites(w.object))
 		if w.isUnread {
 			if guard == protected && !slices.Contains(m.unread, w.name) {
 				m.unread = append(m.unread, w.name)
@@ -139,6 +139,10 @@ func (m *Model) learnEffects(r reference) {
 	}
 }
 
+// clientCredentials matches a request for a token that leaves earlier tokens valid; see RFC 6749, section 4.4. A
+// refresh token, in contrast, may work only once.
+var clientCredentials = regexp.MustCompile(`grant_type\W+client_credentials`)
+
 // effectOf reports whether an item is work. Without a lock, nothing shows which lines report the work.
 func (m *Model) effectOf(r reference, it item) (e effect, isWork bool) {
 	if it.isData() {
@@ -151,9 +155,10 @@ func (m *Model) effectOf(r reference, it item) (e effect, isWork bool) {
 	case m.byClock[it.shape], r.isStartup(it.Event):
 		return e, false
 	case it.Kind == trace.CallItem:
-		method, _, _ := strings.Cut(it.Shown, " ")
-		e.guard = m.guardOf(r, it.Event, counting(it.shape, all))
-		return e, method != http.MethodPut && method != http.MethodDelete
+		// A call stays gated although its marker has expired in a spread run.
+		e.guard = m.guardOf(r, it.Event, m.unspread(), counting(it.shape, all))
+		isLogin := !e.isLocked && clientCredentials.MatchString(it.Content)
+		return e, !isLogin && (!it.isIdempotent() || m.hasAccidentalSubject(it))
 	case len(r.order) > 1:
 		return e, false
 	case it.Kind == trace.LineItem:

@@ -3,8 +3,8 @@ package trace
 // State is what the workers have left behind, as far as no event shows it. Runs have it only on request.
 type State struct {
 	// Observed is false if the state was not asked for, or is too large.
-	Observed bool   `json:",omitempty"`
-	Items    []Item `json:",omitempty"`
+	Observed, IsTooLarge bool   `json:",omitempty"`
+	Items                []Item `json:",omitempty"`
 	// Unread has the keys and files whose contents Items lacks, as in [Op.Objects].
 	Unread []string `json:",omitempty"`
 }
