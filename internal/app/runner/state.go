@@ -57,8 +57,8 @@ func (r *run) recordState() {
 		}
 	}
 	s.Unread = append(s.Unread, r.Files...)
-	s.Observed = len(s.Items) <= trace.MaxItems
-	if r.IsTooLarge = !s.Observed; s.Observed {
+	if r.IsTooLarge = len(s.Items) > trace.MaxItems; !r.IsTooLarge {
+		s.Observed = true
 		r.State = s.State
 	}
 }

@@ -27,7 +27,8 @@ func (m *Model) recordsWait(r result, object string) bool {
 // hasWords reports whether any serial run has an item that differs from this one only in its values.
 func (m *Model) hasWords(it item) bool {
 	isAlike := func(other item) bool { return other.wording == it.wording }
-	return slices.ContainsFunc(m.runs, func(s reference) bool { return slices.ContainsFunc(s.items[it.shape], isAlike) })
+	hasIt := func(s reference) bool { return slices.ContainsFunc(s.items[it.shape], isAlike) }
+	return slices.ContainsFunc(m.runs, hasIt)
 }
 
 // followsRefusal reports whether the worker of an event has been refused a lock before it.
