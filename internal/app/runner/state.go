@@ -57,7 +57,8 @@ func (r *run) recordState() {
 		}
 	}
 	s.Unread = append(s.Unread, r.Files...)
-	if s.Observed = len(s.Items) <= trace.MaxItems; s.Observed {
+	if r.IsTooLarge = len(s.Items) > trace.MaxItems; !r.IsTooLarge {
+		s.Observed = true
 		r.State = s.State
 	}
 }

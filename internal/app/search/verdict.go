@@ -73,6 +73,9 @@ func (e *evidence) addRun(o *outcome) {
 	for _, remark := range o.Remarks {
 		e.omit(RunRemark, remark)
 	}
+	if o.IsTooLarge {
+		e.omit(TooMuchData, trace.MaxItems)
+	}
 	for _, r := range o.Refusals {
 		e.omit(SideConnection, r.Address, e.explainRefusal(r))
 		e.refused = cmp.Or(e.refused, &r)
