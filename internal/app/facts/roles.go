@@ -164,7 +164,23 @@ func (f *Facts) guardsNothing(h *Hold) bool {
 			return false
 		}
 	}
-	return true
+	return !f.writesBack(h)
+}
+
+// writesBack reports whether a holder's next write after its release changes a key that it has read during the hold.
+// The lock is then meant to guard that write, and is released too early.
+func (f *Facts) writesBack(h *Hold) bool {
+	write := f.AfterEnd(h, func(i int) bool { return f.Events[i].Write })
+	if write < 0 {
+		return false
+	}
+	isWritten := func(key string) bool { return key != h.Key.Name && slices.Contains(f.Events[write].Objects, key) }
+	for i := h.Acquire + 1; i < h.End; i++ {
+		if e := &f.Events[i]; e.Worker == h.Worker && slices.ContainsFunc(e.Objects, isWritten) {
+			return true
+		}
+	}
+	return false
 }
 
 // fillsCache reports whether a worker has missed the key, and has since only read other data.

@@ -2,6 +2,7 @@ package generator
 
 import (
 	"go/build"
+	"iter"
 	"slices"
 	"strings"
 	"testing"
@@ -19,8 +20,10 @@ func parse(t *testing.T, text string) program.Spec {
 	return s
 }
 
-func draw(seed uint64, n int) (specs []program.Spec) {
-	for s := range Programs(seed) {
+func draw(seed uint64, n int) []program.Spec { return first(Programs(seed), n) }
+
+func first(programs iter.Seq[program.Spec], n int) (specs []program.Spec) {
+	for s := range programs {
 		if specs = append(specs, s); len(specs) == n {
 			break
 		}
@@ -46,7 +49,7 @@ func TestTheAnswersShareNoCodeWithHoldfast(t *testing.T) {
 }
 
 func TestTheSeedDecidesThePrograms(t *testing.T) {
-	if first := draw(1, 50); !slices.Equal(first, draw(1, 50)) || slices.Equal(first, draw(2, 50)) {
+	if some := draw(1, 50); !slices.Equal(some, draw(1, 50)) || slices.Equal(some, draw(2, 50)) {
 		t.Error("equal seeds must give equal programs, and other seeds other programs")
 	}
 }
@@ -58,6 +61,9 @@ func TestEveryValueIsDrawnAndCanBeReplayed(t *testing.T) {
 			t.Errorf("%s is parsed as another program, or its base was not drawn", s)
 		}
 	}
+	// A program without an invariant is never drawn. It is what a program with --serial is compared with.
+	specs = append(specs, first(SerialPrograms(1), 200)...)
+	specs = append(specs, parse(t, "invariant=none"))
 	for _, d := range program.Dimensions {
 		for _, value := range d.Values {
 			if !slices.ContainsFunc(specs, func(s program.Spec) bool { return slices.Contains(d.Of(s), value) }) {

@@ -11,8 +11,10 @@ import (
 
 // NewProcess returns a process that shuts down gracefully when the context ends.
 func NewProcess(ctx context.Context, s program.Spec, worker int) *program.Process {
+	// Go functions share one source, whereas each process has numbers of its own.
+	random := func() uint64 { return rand.Uint64() * uint64(2*worker+1) }
 	return &program.Process{
-		Spec: s, Worker: worker, Random: rand.Uint64, Stopping: func() bool { return ctx.Err() != nil },
+		Spec: s, Worker: worker, Random: random, Stopping: func() bool { return ctx.Err() != nil },
 	}
 }
 

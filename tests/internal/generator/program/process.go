@@ -112,7 +112,10 @@ func (t *thread) consume() {
 	if t.vars["$message"] == "" {
 		return
 	}
-	if isDone, err := t.round(); !isDone || err != nil {
+	// After an error the writes may have been made. Serial runs count the messages, so they would notice a second time.
+	isDone, err := t.round()
+	isAtMostOnce := t.Invariant != Check && t.Accumulates()
+	if mayBeDone := isDone || (err != nil && isAtMostOnce); !mayBeDone {
 		t.bestEffort("RPUSH $keyqueue $message")
 	}
 }
