@@ -67,7 +67,8 @@ or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis la
 
 With --postgres or --migrate, holdfast starts the installed PostgreSQL with a virtual clock.
 Programs find it at $DATABASE_URL and at port 5432 of any host, with any user, password and
-database name. --migrate runs once, and each run starts from a copy of its result.
+database name. --migrate runs once, and each run starts from a copy of its result. Later
+searches reuse that result until an input of the migration changes.
 
 The programs reach no other server, unless --real names it. Such a server is written to in
 every run: name test servers only, and reset them in --setup. Runs are then sequential,
@@ -170,7 +171,11 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 		migration.style, migration.color = progressStyleFor(io.err, f.quiet || s.Migrate == "")
 		migration.start()
 		setting := runner.Setting{Context: ctx, Deployment: s.Deployment, Locks: facts.NewWatcher(&facts.Profile{})}
-		remove, failed := program.CreateDatabase(setting)
+		remove, failed := program.CreateDatabase(setting, func(notice string) {
+			if !f.quiet {
+				migration.above("holdfast: " + notice)
+			}
+		})
 		migration.end()
 		if failed != nil {
 			return nil, failed

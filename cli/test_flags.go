@@ -74,6 +74,8 @@ func (f *testFlags) add(cmd *cobra.Command) {
 		"start PostgreSQL with a virtual clock, at $DATABASE_URL and at port 5432 of any host")
 	fl.StringVar(&f.Migrate, "migrate", "",
 		"shell command that creates the schema and the data from which each run starts; implies --postgres")
+	fl.StringArrayVar(&f.MigrateInputs, "migrate-input", nil,
+		"pattern of the files whose change makes --migrate run again (repeatable; default: all that it reads)")
 	fl.StringArrayVar(&f.Real, "real", nil,
 		"URL of a test server that the programs may reach: postgres://, mysql:// or http(s):// (repeatable)")
 	fl.BoolVar(&f.CloneDatabases, "clone-databases", false,

@@ -114,7 +114,7 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 		"npm":         {nodeNames, notInPackages},
 		"Maven":       {javaNames, notInPackages},
 		"holdfast.App": {appOptions(), "name seed command once fail-on redis topology server clone-databases " +
-			"programs procfile scale environment postgres migrate outbound stubs serial serial-ignore"},
+			"programs procfile scale environment postgres migrate migrate-input outbound stubs serial serial-ignore"},
 	} {
 		got := slices.Sorted(slices.Values(slices.Concat(c.has, strings.Fields(c.notApplicable))))
 		want := slices.Sorted(slices.Values(tagsOf[options.Options]("option")))

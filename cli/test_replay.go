@@ -41,6 +41,9 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	enable("outbound", f.Outbound && f.Stubs == "")
 	add("stubs", runs.Quote(f.Stubs), f.Stubs != "")
 	addHidden("migrate", f.Migrate)
+	for _, pattern := range f.MigrateInputs {
+		add("migrate-input", runs.Quote(pattern), true)
+	}
 	addHidden("setup", f.Setup)
 	addHidden("request", f.Requests...)
 	addHidden("check", f.Check)

@@ -31,6 +31,8 @@ type Application struct {
 	// Postgres makes holdfast start PostgreSQL. Migrate implies it.
 	Postgres bool
 	Migrate  string
+	// MigrateInputs are the patterns of the files whose change makes Migrate run again.
+	MigrateInputs []string
 	// Outbound makes holdfast answer the calls to other services. Stubs, the file with the answers, implies it.
 	Outbound bool
 	Stubs    string
@@ -58,7 +60,7 @@ func ReadApplication(path string) (*Application, error) {
 		Real: o.Real, CloneDatabases: o.CloneDatabases, Redis: o.Redis, Topology: o.Topology, Server: o.Server,
 		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
 		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn, Quick: o.Quick,
-		Postgres: o.Postgres, Migrate: o.Migrate, Outbound: o.Outbound, Stubs: o.Stubs,
+		Postgres: o.Postgres, Migrate: o.Migrate, MigrateInputs: o.MigrateInputs, Outbound: o.Outbound, Stubs: o.Stubs,
 		Serial: o.Serial, SerialIgnore: o.SerialIgnore,
 	}
 	if o.Orders != unset {
@@ -96,6 +98,9 @@ func ReadOptions(path string, o *options.Options, overridden func(option string)
 		if *file != "" {
 			*file = relativeTo(path, *file)
 		}
+	}
+	for i, pattern := range doc.Test.MigrateInputs {
+		doc.Test.MigrateInputs[i] = relativeTo(path, pattern)
 	}
 	for name, p := range doc.Test.Programs {
 		if isList := inSection("programs/" + name + "/command/0"); len(p.Command) == 1 && !isList {

@@ -14,6 +14,7 @@ import (
 // PGUSER.
 func BenchmarkProducts(b *testing.B) {
 	b.Setenv("HOLDFAST", build(b, root))
+	b.Setenv("HOLDFAST_DATABASE_CACHE", "off")
 	for _, product := range []struct {
 		name string
 		code int

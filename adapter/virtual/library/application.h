@@ -130,6 +130,19 @@ void before_listing(int dir, const char *path);
 void before_removing(int dir, const char *path);
 void before_renaming(int dir, const char *path);
 
+// resolve returns a path that is relative to a directory's descriptor as an absolute path.
+const char *resolve(int dir, const char *path, char resolved[PATH_MAX]);
+
+// The following functions list the paths that a migration uses, and do nothing in any other program. Each is called
+// before the use. INPUT_UNKNOWN stands for uses that cannot be listed.
+enum input { INPUT_EXAMINED = 'E', INPUT_READ = 'R', INPUT_LISTED = 'L', INPUT_WRITTEN = 'W', INPUT_UNKNOWN = 'U' };
+void start_inputs(void), note_path(enum input kind, int dir, const char *path);
+void note_opened(int dir, const char *path, int flags), note_stream(const char *path, const char *mode);
+void note_pattern(const char *pattern), note_program(const char *path, char *const env[], int keeps_library);
+
+// note_mapped_files lists the executable and its libraries, which the loader opens past this library.
+void note_mapped_files(void);
+
 // stat_extended is the system call statx.
 struct statx;
 long stat_extended(int dir, const char *path, int flags, unsigned mask, struct statx *s);

@@ -54,6 +54,7 @@ void start_application(const char *name) {
 	address_size = offsetof(struct sockaddr_un, sun_path) + 1 + size;
 	is_service = getenv("HOLDFAST_SERVICE") != 0;
 	save_environment();
+	start_inputs();
 	guard_program();
 	join();
 }

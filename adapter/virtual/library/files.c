@@ -83,8 +83,7 @@ static void request_for(enum way way, enum use use, const char *path) {
 
 static void request(enum use use, const char *path) { request_for(AS_DATA, use, path); }
 
-// resolve returns a path that is relative to a directory's descriptor as an absolute path.
-static const char *resolve(int dir, const char *path, char resolved[PATH_MAX]) {
+const char *resolve(int dir, const char *path, char resolved[PATH_MAX]) {
 	if (path[0] == '/') return path;
 	char link[32] = "/proc/self/cwd";
 	if (dir != AT_FDCWD) snprintf(link, sizeof link, "/proc/self/fd/%d", dir);
@@ -96,6 +95,7 @@ static const char *resolve(int dir, const char *path, char resolved[PATH_MAX]) {
 
 void before_listing(int dir, const char *path) {
 	char resolved[PATH_MAX];
+	note_path(INPUT_LISTED, dir, path);
 	if (!controlled() || !path) return;
 	examine_directory(path);
 	path = resolve(dir, path, resolved);
@@ -105,6 +105,7 @@ void before_listing(int dir, const char *path) {
 // before_changing makes a request if an entry of a directory is a data file.
 static void before_changing(enum use use, int dir, const char *path) {
 	char resolved[PATH_MAX];
+	note_path(INPUT_WRITTEN, dir, path);
 	if (!controlled() || !path) return;
 	examine(dir, path);
 	path = resolve(dir, path, resolved);
@@ -119,6 +120,7 @@ void before_renaming(int dir, const char *path) { before_changing(RENAME, dir, p
 static char last_written[PATH_MAX];
 
 long open_file(int dir, const char *path, int flags, int mode) {
+	note_opened(dir, path, flags);
 	if (!controlled()) return KERNEL(SYS_openat, dir, path, flags, mode);
 	seek_in_proc(path);
 	// The standard streams are sockets here, which cannot be opened by name.
@@ -140,6 +142,7 @@ long open_file(int dir, const char *path, int flags, int mode) {
 
 int rename(const char *from, const char *to) {
 	NEXT(rename);
+	note_path(INPUT_WRITTEN, AT_FDCWD, to);
 	if (from && strcmp(from, last_written)) before_renaming(AT_FDCWD, from);
 	else if (from && controlled() && may_be_log(from)) ask_text(IS_LOG, AS_DATA, from);
 	if (controlled() && is_data(to, O_WRONLY)) {

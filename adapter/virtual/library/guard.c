@@ -13,6 +13,7 @@ void guard_program(void) {
 __attribute__((destructor)) static void announce_exit(void) {
 	if (!controlled() || KERNEL(SYS_getpid) != process) return;
 	stamp_open_files();
+	note_mapped_files();
 	tell(EXITING, 0, 0, -1);
 }
 

@@ -54,10 +54,14 @@ static enum linking linking_of(const char *path) {
 	return linking == STATIC && is_loader ? DYNAMIC : linking;
 }
 
-static int is_executable(const char *path) { return !KERNEL(SYS_faccessat, AT_FDCWD, path, X_OK); }
+static int is_executable(const char *path) {
+	note_path(INPUT_EXAMINED, AT_FDCWD, path);
+	return !KERNEL(SYS_faccessat, AT_FDCWD, path, X_OK);
+}
 
 static int needs_host(const char *path, char *const argv[], char *const env[]) {
 	if (!controlled() || !argv || !env || !is_executable(path)) return 0;
+	note_program(path, env, !is_go_command(path) && keeps_library(env));
 	if (is_go_command(path)) return is_go_run(path, argv) && keeps_library(env);
 	enum linking linking = linking_of(path);
 	if (linking == FOREIGN && keeps_library(env)) unsupported(FOREIGN_PROGRAM);

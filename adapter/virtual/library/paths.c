@@ -18,6 +18,7 @@ static void note_examined(void) {
 }
 
 static int examine_for(enum way way, int dir, const char *path) {
+	note_path(INPUT_EXAMINED, dir, path);
 	if (!controlled() || !path) return 0;
 	seek_in_proc(path);
 	stamp_open_files();
@@ -40,8 +41,14 @@ void examine_directory(const char *path) {
 
 // before_stream returns the file that fopen is to open.
 static const char *before_stream(const char *path, const char *mode) {
+	note_stream(path, mode);
 	examine(AT_FDCWD, path);
 	return *mode == 'r' && !strchr(mode, '+') ? trusted_path(AT_FDCWD, path, TLS_LIBRARY) : path;
+}
+
+static void before_moving(int dir, const char *path, int to_dir, const char *to) {
+	note_path(INPUT_WRITTEN, to_dir, to);
+	before_renaming(dir, path);
 }
 
 // WRAP defines a function that does something before it calls the C library's.
@@ -61,15 +68,55 @@ WRAP(int, unlink, (const char *path), before_removing(AT_FDCWD, path), path)
 WRAP(int, unlinkat, (int dir, const char *path, int flags), before_removing(dir, path), dir, path, flags)
 WRAP(int, remove, (const char *path), before_removing(AT_FDCWD, path), path)
 WRAP(int, rmdir, (const char *path), before_removing(AT_FDCWD, path), path)
-WRAP(int, renameat, (int dir, const char *path, int to_dir, const char *to), before_renaming(dir, path),
-     dir, path, to_dir, to)
+WRAP(int, renameat, (int dir, const char *path, int to_dir, const char *to),
+     before_moving(dir, path, to_dir, to), dir, path, to_dir, to)
 WRAP(int, renameat2, (int dir, const char *path, int to_dir, const char *to, unsigned flags),
-     before_renaming(dir, path), dir, path, to_dir, to, flags)
+     before_moving(dir, path, to_dir, to), dir, path, to_dir, to, flags)
 WRAP(ssize_t, readlink, (const char *path, char *to, size_t n), examine_status(AT_FDCWD, path), path, to, n)
 WRAP(FILE *, fopen, (const char *path, const char *mode), path = before_stream(path, mode), path, mode)
 WRAP(FILE *, fopen64, (const char *path, const char *mode), path = before_stream(path, mode), path, mode)
 WRAP(DIR *, opendir, (const char *path), before_listing(AT_FDCWD, path), path)
 WRAP(DIR *, fdopendir, (int dir), before_listing(dir, "."), dir)
+
+// These matter only for the list of a migration's inputs.
+#define EXAMINES(dir) note_path(INPUT_EXAMINED, dir, path)
+#define WRITES(dir) note_path(INPUT_WRITTEN, dir, path)
+#define VARIANTS(define, name) define(name) define(name##64)
+WRAP(int, eaccess, (const char *path, int mode), EXAMINES(AT_FDCWD), path, mode)
+WRAP(ssize_t, readlinkat, (int dir, const char *path, char *to, size_t n), EXAMINES(dir), dir, path, to, n)
+WRAP(char *, __realpath_chk, (const char *path, char *to, size_t n), EXAMINES(AT_FDCWD), path, to, n)
+WRAP(int, mkdirat, (int dir, const char *path, mode_t mode), WRITES(dir), dir, path, mode)
+WRAP(int, symlink, (const char *target, const char *path), WRITES(AT_FDCWD), target, path)
+WRAP(int, symlinkat, (const char *target, int dir, const char *path), WRITES(dir), target, dir, path)
+#define CREAT(name) WRAP(int, name, (const char *path, mode_t mode), WRITES(AT_FDCWD), path, mode)
+#define FXSTATAT(name) \
+	WRAP(int, name, (int version, int dir, const char *path, void *s, int flags), EXAMINES(dir), \
+	     version, dir, path, s, flags)
+#define FORTIFIED_OPEN(name) \
+	WRAP(int, __##name##_2, (const char *path, int flags), note_opened(AT_FDCWD, path, flags), path, flags)
+#define FORTIFIED_OPENAT(name) \
+	WRAP(int, __##name##_2, (int dir, const char *path, int flags), note_opened(dir, path, flags), dir, path, flags)
+#define GLOB(name) \
+	WRAP(int, name, (const char *pattern, int flags, void *on_error, void *result), note_pattern(pattern), \
+	     pattern, flags, on_error, result)
+#define NFTW(name) \
+	WRAP(int, name, (const char *path, void *visit, int descriptors, int flags), \
+	     note_path(INPUT_UNKNOWN, AT_FDCWD, path), path, visit, descriptors, flags)
+VARIANTS(CREAT, creat)
+VARIANTS(FXSTATAT, __fxstatat)
+VARIANTS(FORTIFIED_OPEN, open)
+VARIANTS(FORTIFIED_OPENAT, openat)
+VARIANTS(GLOB, glob)
+VARIANTS(NFTW, nftw)
+
+// dlsym may return the oldest version of this function, which needs a buffer.
+char *realpath(const char *path, char *to) {
+	NEXT(realpath);
+	char resolved[PATH_MAX];
+	EXAMINES(AT_FDCWD);
+	if (to) return real(path, to);
+	return real(path, resolved) ? strdup(resolved) : 0;
+}
 
 #define SCANDIR(name, entry) \
 	WRAP(int, name, (const char *path, struct entry ***list, int (*filter)(const struct entry *), int (*compare)(const struct entry **, const struct entry **)), \
@@ -109,6 +156,7 @@ long stat_extended(int dir, const char *path, int flags, unsigned mask, struct s
 int statx(int dir, const char *path, int flags, unsigned mask, struct statx *s) { return told(stat_extended(dir, path, flags, mask, s)); }
 
 int mkdir(const char *path, mode_t mode) {
+	WRITES(AT_FDCWD);
 	examine(AT_FDCWD, path);
 	long r = KERNEL(SYS_mkdirat, AT_FDCWD, path, mode);
 	if (!r) note_created(path);

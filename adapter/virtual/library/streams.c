@@ -72,6 +72,7 @@ int fileno_unlocked(FILE *file) { return fileno(file); }
 #define FREOPEN(name) \
 	FILE *name(const char *path, const char *mode, FILE *file) { \
 		NEXT(name); \
+		note_stream(path, mode); \
 		if (file != custom_stdin) return real(path, mode, file); \
 		if (!path) return file; \
 		custom_stdin = 0; \

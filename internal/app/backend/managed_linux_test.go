@@ -140,9 +140,10 @@ func managedNetwork(t testing.TB, migration string) *Network {
 	}
 	library, err := virtual.PostgresLibrary()
 	needs.Met(t, err)
-	template, remove, err := postgres.NewTemplate(t.Context(), installation, library)
+	template, remove, err := postgres.NewTemplate(installation, library)
 	check(err)
 	t.Cleanup(func() { check(remove()) })
+	check(template.Initialize(t.Context()))
 	migrator, err := template.NewServer(2)
 	check(err)
 	defer migrator.Close()

@@ -54,6 +54,8 @@ type Options struct {
 	// that runs once and leaves the data from which each run starts.
 	Postgres bool   `option:"postgres"`
 	Migrate  string `option:"migrate"`
+	// MigrateInputs, if any, are the patterns of the files whose change makes Migrate run again.
+	MigrateInputs []string `option:"migrate-input"`
 	// Outbound makes holdfast answer the calls to other services. [Options.Resolve] sets it if there is a Stubs, the
 	// file with the answers.
 	Outbound bool   `option:"outbound"`

@@ -21,6 +21,7 @@ type Section[D ~int64] struct {
 	Stubs          string   `yaml:"stubs"`
 	Postgres       bool     `yaml:"postgres"`
 	Migrate        string   `yaml:"migrate"`
+	MigrateInputs  []string `yaml:"migrate-input"`
 	Real           []string `yaml:"real"`
 	Redis          []string `yaml:"redis"`
 	Fenced         bool     `yaml:"fenced"`

@@ -75,6 +75,11 @@ func (o *Options) checkProgram(f FrontEnd) error {
 			f.Name("serial-ignore"), f.Name("serial"))
 	case slices.Contains(o.SerialIgnore, ""):
 		return fmt.Errorf("%s is empty: give a regular expression, such as '^stats:'", f.Name("serial-ignore"))
+	case len(o.MigrateInputs) > 0 && o.Migrate == "":
+		return fmt.Errorf("%s names the inputs of a migration: add %s, or remove it",
+			f.Name("migrate-input"), f.Name("migrate"))
+	case slices.Contains(o.MigrateInputs, ""):
+		return fmt.Errorf("%s is empty: give a pattern, such as 'migrations/**'", f.Name("migrate-input"))
 	case slices.Contains(o.LockKeys, ""):
 		return fmt.Errorf("%s is empty: give a pattern, such as 'lock:*'", f.Name("lock-key"))
 	case slices.Contains(o.DataKeys, ""):

@@ -27,6 +27,16 @@ type Installation struct {
 	Release int
 }
 
+// Files returns patterns of the files that change with the version of the server or of an extension.
+func (i Installation) Files() []string {
+	patterns := []string{filepath.Join(i.Bin, "postgres")}
+	debian := fmt.Sprint("/usr/share/postgresql/", i.Release)
+	for _, shared := range []string{debian, i.Bin + "/../share", i.Bin + "/../share/p*sql*"} {
+		patterns = append(patterns, shared+"/extension/*.control")
+	}
+	return patterns
+}
+
 // Find returns the PostgreSQL in the search path, or else the newest one that a system package has installed.
 func Find() (Installation, error) {
 	dirs := pginstall.Packaged()

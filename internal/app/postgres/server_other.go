@@ -14,9 +14,12 @@ var errPlatform = errors.New("PostgreSQL runs in virtual time only on Linux")
 type Server struct{}
 
 // NewTemplate always fails on this platform.
-func NewTemplate(context.Context, Installation, string) (*Template, func() error, error) {
+func NewTemplate(Installation, string) (*Template, func() error, error) {
 	return nil, nil, errPlatform
 }
+
+// Initialize always fails on this platform.
+func (*Template) Initialize(context.Context) error { return errPlatform }
 
 // NewServer always fails on this platform.
 func (*Template) NewServer(uint64) (*Server, error) { return nil, errPlatform }

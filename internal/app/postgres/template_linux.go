@@ -18,9 +18,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
-// NewTemplate returns a template with an empty database, and a function that removes it with the directories of
-// its servers.
-func NewTemplate(ctx context.Context, i Installation, library string) (_ *Template, remove func() error, err error) {
+// NewTemplate returns a template whose directory of data does not exist yet, and a function that removes it with the
+// directories of its servers.
+func NewTemplate(i Installation, library string) (_ *Template, remove func() error, err error) {
 	if !slices.Contains(sql.Drivers(), driver) {
 		return nil, nil, errors.New("this build of holdfast has no PostgreSQL client: set Servers to servers.Real()")
 	}
@@ -28,15 +28,18 @@ func NewTemplate(ctx context.Context, i Installation, library string) (_ *Templa
 	if remove, err = t.createRoot(); err != nil {
 		return nil, nil, fmt.Errorf("create a directory for PostgreSQL: %w", err)
 	}
-	t.Data = filepath.Join(t.Root, "empty")
+	t.Data = filepath.Join(t.Root, "template")
+	return t, remove, nil
+}
+
+// Initialize gives the template an empty database.
+func (t *Template) Initialize(ctx context.Context) error {
 	const unicodeLocale = "C.UTF-8"
-	if err = t.initialize(ctx, unicodeLocale); err != nil && strings.Contains(err.Error(), unicodeLocale) {
+	err := t.initialize(ctx, unicodeLocale)
+	if err != nil && strings.Contains(err.Error(), unicodeLocale) {
 		t.KnowsOnlyASCII, err = true, t.initialize(ctx, "C")
 	}
-	if err != nil {
-		return nil, nil, errors.Join(err, remove())
-	}
-	return t, remove, nil
+	return err
 }
 
 // unprivilegedUser returns the user that runs the servers for root, whom PostgreSQL refuses. That user has no

@@ -172,6 +172,6 @@ type Setting struct {
 	replicas *roster
 	// identity is set by [Client.RunID]. A run that is restarted keeps its setting.
 	identity *byte
-	// migrates is true if the run consists of the setup, which is a migration.
-	migrates bool
+	// migration is nil unless the run consists of the setup, which is a migration.
+	migration *Migration
 }

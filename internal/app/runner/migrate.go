@@ -1,8 +1,11 @@
 package runner
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,26 +13,59 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// Migrate runs [App.Setup] alone, as the migration of a database. It returns the virtual time that later runs must
-// skip, so that no row is from their future; see [App.Migrated]. It also returns the [App.Remarks] for those runs.
-func (a *App) Migrate(s Setting) (_ time.Duration, remarks []string, _ error) {
-	s.Fresh, s.migrates = true, true
+// Migration is what is known of a migration that has succeeded.
+type Migration struct {
+	// Took is the virtual time that later runs must skip, so that no row is from their future; see [App.Migrated].
+	Took time.Duration
+	// Remarks are the [App.Remarks] for those runs.
+	Remarks []string
+	// ReadsServerFiles is true if a statement may have made the server read a file.
+	ReadsServerFiles bool
+}
+
+// Migrate runs [App.Setup] alone, as the migration of a database.
+func (a *App) Migrate(s Setting) (Migration, error) {
+	m := &Migration{}
+	s.Fresh, s.migration = true, m
 	t := a.Run(plan.Plan{}, s)
 	switch {
 	case t.Error != "":
-		return 0, nil, errors.New(t.Error)
+		return *m, errors.New(t.Error)
 	case strings.Contains(t.Unknown, s.CommandName()):
-		return 0, nil, errors.New(t.Unknown)
+		return *m, errors.New(t.Unknown)
 	case t.Unknown != "":
-		return 0, nil, fmt.Errorf("%s could not be run: %s", s.CommandName(), t.Unknown)
+		return *m, fmt.Errorf("%s could not be run: %s", s.CommandName(), t.Unknown)
 	}
-	return t.Began, t.Remarks, nil
+	m.Took, m.Remarks = t.Began, t.Remarks
+	return *m, nil
+}
+
+func (s *Setting) migrates() bool { return s.migration != nil }
+
+// serverFileUses match the statements, in lower case, with which a server reads a file or runs a program. Each begins
+// with a plain text, which makes the search of a large dump fast.
+var serverFileUses = []*regexp.Regexp{
+	regexp.MustCompile(`copy\s[^;]*?\bfrom\s*(e?'|program\b|%|\$)`),
+	regexp.MustCompile(`pg_(read_(binary_)?file|ls_dir|stat_file)\b`),
+	regexp.MustCompile(`lo_import\b`),
+	regexp.MustCompile(`file_fdw\b`),
+}
+
+// noteServerFiles looks at what a migration sends to a server.
+func (r *run) noteServerFiles(request []byte) {
+	if !r.setting.migrates() {
+		return
+	}
+	lower := bytes.ToLower(request)
+	if slices.ContainsFunc(serverFileUses, func(use *regexp.Regexp) bool { return use.Match(lower) }) {
+		r.locked(func() { r.setting.migration.ReadsServerFiles = true })
+	}
 }
 
 // CPULimit returns the CPU time that a process of the migration may use, or else 0 for the usual limits. Django
 // computes for minutes to apply a few hundred migrations.
 func (s *Setting) CPULimit() time.Duration {
-	if s.migrates {
+	if s.migrates() {
 		return 20 * time.Minute
 	}
 	return 0
@@ -45,7 +81,7 @@ func (r *run) runMigration() error {
 // remarkSQLErrors reports the first errors that the migration has printed. psql goes on after an error in a file, and
 // exits with 0. Such an error may be harmless, as a missing owner is, or may have cost the schema a constraint.
 func (r *run) remarkSQLErrors(output []string) {
-	if !r.setting.migrates {
+	if !r.setting.migrates() {
 		return
 	}
 	var messages []string
@@ -66,7 +102,7 @@ func (r *run) remarkSQLErrors(output []string) {
 
 // CommandName returns what messages call an actor that is no worker.
 func (s *Setting) CommandName() string {
-	if s.migrates {
+	if s.migrates() {
 		return "the migration"
 	}
 	return "the setup or the check"

@@ -309,7 +309,7 @@ func (r *run) simulate() (err error) {
 
 // runActors runs the setup, the workers, the check, and a probe if one is needed.
 func (r *run) runActors() error {
-	if r.setting.migrates {
+	if r.setting.migrates() {
 		return r.runMigration()
 	}
 	if err := r.runSetup(); err != nil {
@@ -361,7 +361,7 @@ func (r *run) runSetup() error {
 	message := r.setting.WithDirections(format.OneLine(format.Excerpt(result.output)))
 	message = cmp.Or(message, "it printed nothing")
 	name := "the setup"
-	if r.setting.migrates {
+	if r.setting.migrates() {
 		name = r.setting.CommandName()
 	}
 	return fmt.Errorf("%s failed with exit status %d: %s", name, result.status, message)

@@ -123,6 +123,7 @@ func (t *tap) noteRead(b []byte) {
 	request := t.decoder.Request(b)
 	t.mu.Unlock()
 	r := t.client.run
+	r.noteServerFiles(b)
 	r.locked(func() {
 		t.client.log.read.add(t.kind, request)
 		r.stamped = wire.AddColumns(r.stamped, request.Clock.Stamped...)

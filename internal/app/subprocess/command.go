@@ -21,6 +21,8 @@ type Command struct {
 	tried bool
 	// succeeded is true if the present trial follows a success.
 	succeeded bool
+	// isUnobserved is true once a part of it has run without the preload library.
+	isUnobserved bool
 }
 
 // mode is how a command runs next.
@@ -73,6 +75,7 @@ func (m *Command) Start(c *runner.Client) runner.Instance {
 
 // noteUnobserved notes that the command may have looked at anything.
 func (m *Command) noteUnobserved(c *runner.Client) {
+	m.isUnobserved = true
 	c.Examined(true)
 	m.hooks.logs.noteUnobserved(c)
 }

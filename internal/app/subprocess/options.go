@@ -29,6 +29,8 @@ type Options struct {
 	Programs map[string]options.Program `json:",omitempty"`
 	// Migrate, Setup and Check are shell commands, and Once is a regular expression. Each may be empty.
 	Migrate, Setup, Check, Once string
+	// MigrateInputs are the patterns of the files that Migrate reads, if the user has named them.
+	MigrateInputs []string `json:"-"`
 	// Requests are shell commands that run against each worker, a server, with $PORT set.
 	Requests []string
 	// Real has the URLs of real servers.
@@ -58,7 +60,7 @@ func NewOptions(o options.Options) Options {
 	maps.DeleteFunc(programs, func(_ string, p options.Program) bool { return p.Replicas != nil && *p.Replicas == 0 })
 	return Options{
 		Command: o.Command, Programs: programs, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
-		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, Seed: o.Seed, Stubs: o.Stubs,
+		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, MigrateInputs: o.MigrateInputs, Seed: o.Seed, Stubs: o.Stubs,
 	}
 }
 

@@ -15,8 +15,8 @@ import (
 
 // CreateDatabase sets [Options.Postgres] to a new database, after the migration if there is one. The returned function
 // removes it, and must be called after the worker processes have exited. The setting needs its context, its
-// deployment and its locks.
-func (o *Options) CreateDatabase(s runner.Setting) (remove func() error, err error) {
+// deployment and its locks. The function notify gets sentences about the use of the cache.
+func (o *Options) CreateDatabase(s runner.Setting, notify func(string)) (remove func() error, err error) {
 	defer func() {
 		if err != nil && s.Context.Err() != nil {
 			err = errors.New("interrupted while the database was being prepared")
@@ -30,39 +30,51 @@ func (o *Options) CreateDatabase(s runner.Setting) (remove func() error, err err
 	if err != nil {
 		return nil, err
 	}
-	if o.Postgres, remove, err = postgres.NewTemplate(s.Context, installation, library); err != nil {
+	m, err := o.newMigration(s, installation.Files(), notify)
+	if err != nil {
 		return nil, err
 	}
-	if o.Postgres.KnowsOnlyASCII {
-		o.Remarks = append(o.Remarks, "the case of letters outside ASCII in PostgreSQL: the locale C.UTF-8 is missing")
+	if o.Postgres, remove, err = postgres.NewTemplate(installation, library); err != nil {
+		return nil, err
 	}
-	if err := o.migrate(s); err != nil {
-		return nil, errors.Join(err, remove())
+	result, isKept := m.load(o.Postgres.Data)
+	if !isKept {
+		if result, err = o.migrate(s, m); err != nil {
+			return nil, errors.Join(err, remove())
+		}
+		m.store(o.Postgres.Data, result)
 	}
+	o.Migrated, o.Remarks = result.Migrated, append(o.Remarks, result.Remarks...)
 	return remove, nil
 }
 
-// migrate replaces the empty template with the migrated one. The migration runs as a setup does, in a simulation of
-// its own.
-func (o *Options) migrate(s runner.Setting) error {
-	migration := *o
-	migration.Setup, migration.Check, migration.Clones = o.Migrate, "", nil
-	migration.Seed = ^o.Seed // or a run would draw the UUIDs that the migration has stored
+// migrate gives the template its data. The migration runs as a setup does, in a simulation of its own.
+func (o *Options) migrate(s runner.Setting, m *migration) (result migrationResult, _ error) {
+	if err := o.Postgres.Initialize(s.Context); err != nil {
+		return result, err
+	}
+	own := *o
+	own.Setup, own.Check, own.Clones, own.Remarks = o.Migrate, "", nil, nil
+	own.Seed = ^o.Seed // or a run would draw the UUIDs that the migration has stored
+	if o.Postgres.KnowsOnlyASCII {
+		own.Remarks = []string{"the case of letters outside ASCII in PostgreSQL: the locale C.UTF-8 is missing"}
+	}
 	var b Builder
 	defer b.Close()
-	a, err := b.build(s.Context, migration)
+	a, err := b.build(s.Context, own)
 	if err != nil {
-		return err
+		return result, err
 	}
 	if o.Migrate != "" {
-		s.Seed = migration.Seed
-		if o.Migrated, o.Remarks, err = a.Migrate(s); err != nil {
-			return err
+		s.Seed = own.Seed
+		if result, err = m.run(a, s, o); err != nil {
+			return result, err
 		}
+		own.Remarks = result.Remarks
 	}
-	saved, err := o.saveDatabase(s.Context, b.database)
-	o.Postgres = saved
-	return err
+	o.Postgres, err = own.saveDatabase(s.Context, b.database)
+	result.Remarks = own.Remarks
+	return result, err
 }
 
 func (o *Options) saveDatabase(ctx context.Context, server *postgres.Server) (*postgres.Template, error) {

@@ -30,6 +30,8 @@ type Program struct {
 	dir           string
 	env           []string
 	keepsBeatFile bool
+	// hidden has the names of the environment variables that it does not inherit.
+	hidden []string
 	// hasTempDir is false for a single command that gets no requests: its workers share the machine's directory.
 	hasTempDir bool
 	originals  map[slot]*original
@@ -147,12 +149,20 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	}
 	env = slices.Concat(env, s.Environment(), p.hooks.environment(worker, locate))
 	return virtual.Program{
-		Args: slices.Concat([]string{"/bin/sh", "-c", launcher, "sh"}, p.args),
+		Args: slices.Concat([]string{"/bin/sh", "-c", p.withoutHidden(launcher), "sh"}, p.args),
 		Env:  append(p.tempDir(worker).addTo(env), p.env...),
 		Dir:  p.dir,
 		Seed: seed, Slot: runner.Slot(worker), Stopped: s.Context.Err,
 		Host: &cluster.Host{Step: func() {}, Busy: func() {}},
 	}
+}
+
+// withoutHidden returns a shell script that first removes the hidden environment variables.
+func (p *Program) withoutHidden(script string) string {
+	if len(p.hidden) == 0 {
+		return script
+	}
+	return "unset " + strings.Join(p.hidden, " ") + "; " + script
 }
 
 // tempDir returns the temporary directory of a replica.

@@ -57,7 +57,7 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 	thread.Lock()
 	defer thread.Unlock()
 	pid, err := thread.forkExec(m.args, &syscall.ProcAttr{
-		Env: realTimeEnvironment(c, address, socketDir),
+		Env: m.realTimeEnvironment(c, address, socketDir),
 		// A descriptor that is not open stands for an empty input.
 		Files: []uintptr{^uintptr(0), output.Fd(), output.Fd()},
 		Sys:   &syscall.SysProcAttr{Setpgid: true},
@@ -78,7 +78,7 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 	return status, bypassed, errors.Join(err, failed)
 }
 
-func realTimeEnvironment(c *runner.Client, redis netip.AddrPort, socketDir string) []string {
+func (m *Command) realTimeEnvironment(c *runner.Client, redis netip.AddrPort, socketDir string) []string {
 	env := []string{fmt.Sprint(redisVariable, "=redis://", redis), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
 	env = append(env, c.Environment()...) // these lead nowhere in real time, but the user's own might
 	if c.Postgres {
@@ -86,7 +86,8 @@ func realTimeEnvironment(c *runner.Client, redis netip.AddrPort, socketDir strin
 	}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
-		if !slices.ContainsFunc(env, func(ours string) bool { return strings.HasPrefix(ours, name+"=") }) {
+		isReplaced := slices.ContainsFunc(env, func(ours string) bool { return strings.HasPrefix(ours, name+"=") })
+		if !isReplaced && !slices.Contains(m.hidden, name) {
 			env = append(env, entry)
 		}
 	}

@@ -1,6 +1,7 @@
 package secret
 
 import (
+	"bytes"
 	"cmp"
 	"regexp"
 	"slices"
@@ -184,6 +185,16 @@ func (r Redactor) Find(text string) []Span {
 
 // FindKnown is like [Redactor.Find], but finds only the secrets that are known by value.
 func (r Redactor) FindKnown(text string) []Span { return merge(occurrences(text, r.known)) }
+
+// mayBeName matches a secret that cannot be told from the name of a table, a user or a database.
+var mayBeName = regexp.MustCompile(`^(.{0,7}|[a-z_]{0,15})$`)
+
+// OccursIn reports whether binary data has a secret that is known by value, and is not short or a plain word.
+func (r Redactor) OccursIn(data []byte) bool {
+	return slices.ContainsFunc(r.known, func(secret string) bool {
+		return !mayBeName.MatchString(secret) && bytes.Contains(data, []byte(secret))
+	})
+}
 
 // Redact is like the function [Redact], and also hides the known secrets.
 func (r Redactor) Redact(text string) string { return replace(text, r.Find(text), Word) }

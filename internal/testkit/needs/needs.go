@@ -15,6 +15,9 @@ import (
 // withoutDockerEnv set to 1 skips the tests that need a Docker engine.
 const withoutDockerEnv = "HOLDFAST_WITHOUT_DOCKER"
 
+// Every test that runs a program imports this package. Its migrations must neither use nor fill the developer's cache.
+func init() { _ = os.Setenv("HOLDFAST_DATABASE_CACHE", "off") } // the name is valid
+
 // Met declares that a test needs more than Go; err is the result of looking for it. What is
 // missing fails the test, since a skipped test would look like a pass.
 func Met(t testing.TB, err error) {

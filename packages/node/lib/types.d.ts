@@ -113,6 +113,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   postgres?: boolean
   /** Runs once, and leaves the schema and the data from which each run starts. It implies postgres. */
   migrate?: Step
+  /** Patterns of the files whose change makes migrate run again. Default: all that it reads. */
+  migrateInput?: string[]
   /** The URLs of real servers that workers may reach. They are written to many times. */
   real?: string[]
   /** The addresses of further simulated Redis servers: host:port or redis:// URLs. */

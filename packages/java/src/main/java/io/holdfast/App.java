@@ -84,6 +84,11 @@ public final class App extends Options<App> {
         return step("migrate", command);
     }
 
+    /** Names the files whose change makes the migration run again. The default is all that it reads. */
+    public App migrateInput(String... patterns) {
+        return flag("migrate-input", List.of(patterns));
+    }
+
     /** Runs before each run. */
     public App setup(Step setup) {
         return step("setup", setup);

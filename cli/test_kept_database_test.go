@@ -1,0 +1,64 @@
+//go:build integration && linux
+
+package cli
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+const reused, notKept = "reusing the migrated database", "the migrated database is not kept"
+
+// keptProject returns a directory with a migration, and a function that tests a directory with one cache.
+func keptProject(t *testing.T) (string, func(dir string, env []string, flags ...string) result) {
+	dir, common := t.TempDir(), append(needPostgres(t), "HOLDFAST_DATABASE_CACHE="+t.TempDir())
+	put(t, dir+"/sql/1.sql", "CREATE TABLE counter AS SELECT 7 AS n; CREATE TABEL x;")
+	return dir, func(dir string, env []string, flags ...string) result {
+		t.Helper()
+		const query = `psql -AtXc "SELECT 'drew ' || n || ' at ' || now()::date FROM counter"`
+		flags = append(flags, "--workers", "2", "--once", `drew .*`, "--plan=0s,0s/10s", "--", "sh", "-c", query)
+		return testIn(t, dir, slices.Concat(common, env), flags...)
+	}
+}
+
+func TestKeptDatabase(t *testing.T) {
+	dir, search := keptProject(t)
+	const migrate = `--migrate=cat sql/*.sql | psql -qX; sh -c 'test -z "$(printenv TMUX_PANE)"'`
+	first := search(dir, []string{"TMUX_PANE=1"}, migrate)
+	first.want(t, reports.ExitViolation, "drew 7", "ERROR: syntax error").lacks(t, notKept)
+	second := search(dir, []string{"TMUX_PANE=2"}, migrate)
+	second.want(t, reports.ExitViolation, reused)
+	if first.out != second.out {
+		t.Errorf("the report was\n%s\nand with the kept database it is\n%s", first.out, second.out)
+	}
+	put(t, dir+"/sql/2.sql", "UPDATE counter SET n = 8;")
+	search(dir, nil, migrate).want(t, reports.ExitViolation, "drew 8", "because sql/2.sql is new")
+	put(t, dir+"/sql/2.sql", "UPDATE counter SET n = 9;")
+	search(dir, nil, migrate).want(t, reports.ExitViolation, "drew 9", "because sql/2.sql has changed")
+	search(dir, []string{"HOLDFAST_DATABASE_CACHE=off"}, migrate).want(t, reports.ExitViolation).lacks(t, reused)
+}
+
+func TestKeptDatabaseNeedsItsInputs(t *testing.T) {
+	dir, search := keptProject(t)
+	const hidden = "--migrate=env -u LD_PRELOAD cat sql/1.sql | psql -qX"
+	search(dir, nil, hidden).want(t, reports.ExitViolation, notKept, "--migrate-input")
+	search(dir, nil, `--migrate=psql -qX -f sql/1.sql -c "COPY counter FROM '/dev/null'"`).
+		want(t, reports.ExitViolation, notKept, "server read a file")
+	search(dir, nil, "--migrate=psql -qXf sql/1.sql; false").want(t, reports.ExitError, "the migration failed")
+	search(dir, nil, hidden, "--migrate-input", "slq").want(t, reports.ExitError, "slq matches no file")
+
+	named := search(dir, nil, hidden, "--migrate-input", "sql/**")
+	named.want(t, reports.ExitViolation, "--migrate-input 'sql/**'").lacks(t, notKept)
+	elsewhere := t.TempDir()
+	if err := os.CopyFS(elsewhere, os.DirFS(dir)); err != nil {
+		t.Fatal(err)
+	}
+	restored := search(elsewhere, []string{"CI_JOB_ID=2"}, hidden, "--migrate-input", "sql/**")
+	if !strings.Contains(restored.errs, reused) || restored.out != named.out {
+		t.Errorf("in another checkout:\n%s%s", restored.errs, restored.out)
+	}
+}

@@ -1,0 +1,142 @@
+// Package dbcache keeps the data directory that a migration has left, until an input of the migration changes. It
+// does not know which server the data is for.
+//
+// An entry is one zip file with the data and a manifest of the inputs. It gets its name when it is complete and never
+// changes, so searches share the cache without locks, and a checksum reveals any damage.
+package dbcache
+
+import (
+	"archive/zip"
+	"cmp"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Variable is the environment variable that moves the cache, or turns it off.
+const Variable = "HOLDFAST_DATABASE_CACHE"
+
+// Cache is a private directory of entries.
+type Cache struct {
+	dir string
+	// The least recently used entries are removed beyond these limits.
+	maxEntries int
+	maxBytes   int64
+}
+
+// Open returns the user's cache, or nil if it is turned off.
+func Open() (*Cache, error) {
+	parent := os.Getenv(Variable)
+	if strings.EqualFold(parent, "off") {
+		return nil, nil
+	}
+	if parent == "" {
+		home, err := os.UserCacheDir()
+		if err != nil {
+			return nil, fmt.Errorf("%w. Set %s to a directory", err, Variable)
+		}
+		parent = filepath.Join(home, "holdfast")
+	}
+	dir := filepath.Join(parent, "databases")
+	// A CI service may have restored the directory with other permissions.
+	if err := cmp.Or(os.MkdirAll(dir, 0o700), os.Chmod(dir, 0o700)); err != nil {
+		return nil, fmt.Errorf("%w. Set %s to a directory of your own", err, Variable)
+	}
+	return &Cache{dir: dir, maxEntries: 32, maxBytes: 2 << 30}, nil
+}
+
+// Load extracts the data of an entry that is valid for a migration into a new directory, and decodes its details.
+// Without such an entry, change is what has invalidated the closest one, or "" if the project has none.
+func (c *Cache) Load(m *Migration, dir string, details any) (isFound bool, change string) {
+	var closest difference
+	for _, entry := range c.entries() {
+		if !strings.HasPrefix(entry.Name(), m.project()) {
+			continue
+		}
+		path := filepath.Join(c.dir, entry.Name())
+		d, err := load(path, m, dir, details)
+		switch {
+		case err != nil:
+			_ = os.RemoveAll(dir) // the migration does not use it
+			d = difference{text: fmt.Sprintf("the kept database cannot be read (%v)", err)}
+		case d.text == "":
+			_ = os.Chtimes(path, time.Now(), time.Now()) // it only postpones the eviction
+			return true, ""
+		}
+		if closest.text == "" || d.matched > closest.matched {
+			closest = d
+		}
+	}
+	return false, closest.text
+}
+
+func load(path string, m *Migration, dir string, details any) (difference, error) {
+	archive, err := zip.OpenReader(path)
+	if err != nil {
+		return difference{}, err
+	}
+	defer archive.Close()
+	kept, err := readManifest(archive, details)
+	if err != nil {
+		return difference{}, err
+	}
+	if d := m.compare(kept); d.text != "" {
+		return d, nil
+	}
+	data, err := fs.Sub(archive, dataName)
+	if err != nil {
+		return difference{}, err
+	}
+	return difference{}, os.CopyFS(dir, data)
+}
+
+// Store keeps the data in a directory as the result of a migration that has succeeded, with details that can be
+// encoded as JSON. The error explains why it does not.
+func (c *Cache) Store(m *Migration, u *Usage, dir string, details any) error {
+	kept, err := m.newManifest(u)
+	if err != nil {
+		return err
+	}
+	kept.Details = details
+	defer c.evict()
+	return c.write(m, kept, dir)
+}
+
+var entryName = regexp.MustCompile(`^[0-9a-f]{16}-\w+\.zip$`)
+
+// entries returns the most recently used entry first.
+func (c *Cache) entries() (entries []fs.FileInfo) {
+	all, _ := os.ReadDir(c.dir) // a cache that cannot be read is empty
+	for _, entry := range all {
+		if info, err := entry.Info(); err == nil && entryName.MatchString(entry.Name()) {
+			entries = append(entries, info)
+		}
+	}
+	slices.SortFunc(entries, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
+	return entries
+}
+
+// evict removes what exceeds the limits, and the unfinished entries that a power loss has left. A search that has
+// opened an entry can still read it.
+func (c *Cache) evict() {
+	var size int64
+	for i, entry := range c.entries() {
+		size += entry.Size()
+		if i >= c.maxEntries || size > c.maxBytes {
+			_ = os.Remove(filepath.Join(c.dir, entry.Name())) // another search may have done so
+		}
+	}
+	all, _ := os.ReadDir(c.dir) // the next eviction tries again
+	for _, entry := range all {
+		info, err := entry.Info()
+		isUnfinished := err == nil && entry.IsDir() && strings.HasPrefix(entry.Name(), "holdfast-")
+		if isUnfinished && time.Since(info.ModTime()) > time.Hour {
+			_ = os.RemoveAll(filepath.Join(c.dir, entry.Name())) // the next eviction tries again
+		}
+	}
+}
