@@ -60,7 +60,7 @@ func (f *testFlags) storeFinding(found *finding.Finding) error {
 // canRestore reports whether the environment has every secret that was taken out of the arguments.
 func (f *testFlags) canRestore(arguments string) bool {
 	words, err := unquoteWords(arguments)
-	texts := []string{f.Migrate, f.Setup, f.Check, f.Once}
+	texts := []string{f.Migrate, f.Setup, f.Prepare, f.Check, f.Once}
 	given := slices.Concat(texts, f.Requests, f.Real, f.LockKeys, f.DataKeys, f.SerialIgnore, f.Command)
 	return err == nil && !slices.ContainsFunc(given, func(word string) bool { return word != "" && !slices.Contains(words, word) })
 }

@@ -94,8 +94,8 @@ func TestPasswordsAreRejectedInOtherArguments(t *testing.T) {
 	visit(newRoot(streams{out: os.Stderr, err: os.Stderr, deps: wholeDependencies(t)}), nil)
 	want := []string{
 		"gate --on", "gate --resource", "inspect --redis", "matrix --on", "matrix --resource", "run --on", "run --resource",
-		"test --check", "test --migrate", "test --real", "test --redis", "test --request", "test --runner-programs",
-		"test --setup",
+		"test --check", "test --migrate", "test --prepare", "test --real", "test --redis", "test --request",
+		"test --runner-programs", "test --setup",
 	}
 	if !slices.Equal(sorted(kept), want) || lines < 150 {
 		t.Errorf("%d command lines; %q keep a secret, want %q", lines, kept, want)

@@ -53,6 +53,7 @@ calls get faults, and the invariant sees them. See docs/how-to/outbound.md.
 
 With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
 port, the command runs against it with $PORT set. Its output counts as the worker's.
+--prepare runs before the requests, to log in or to load data. The check has $PORT too.
 
 --procfile, or "programs" in holdfast.yaml, runs several programs together in place of one
 command: servers, queue workers, jobs and a scheduler. Each gets faults, and is restarted

@@ -60,6 +60,8 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.IntVar(&f.Workers, "workers", options.DefaultWorkers, "number of copies of the program")
 	fl.StringArrayVar(&f.Requests, "request", nil, "shell command that sends a request to the program, a server, at $PORT (repeatable)")
 	fl.StringVar(&f.Setup, "setup", "", "shell command that resets the data before each run")
+	fl.StringVar(&f.Prepare, "prepare", "",
+		"shell command that logs in or loads data at $PORT in each run, before the requests and without faults")
 	fl.StringVar(&f.Check, "check", "", "shell command that exits with 0 if the invariant holds after a run")
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
 	fl.BoolVar(&f.Serial, "serial", false,
@@ -113,7 +115,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	f.outputs.flags(cmd)
 	f.runner.add(cmd)
 	annotateFlags(cmd, inputFile, "config", "baseline", "stubs")
-	annotateFlags(cmd, redacted, "real", "migrate", "setup", "check", "request", "redis")
+	annotateFlags(cmd, redacted, "real", "migrate", "setup", "prepare", "check", "request", "redis")
 }
 
 // readConfig fills in the options that no flag has set.
@@ -155,7 +157,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(
-		notEmpty(cmd, "migrate", "setup", "check", "once", "real", "redis", "stubs"),
+		notEmpty(cmd, "migrate", "setup", "prepare", "check", "once", "real", "redis", "stubs"),
 		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id", "procfile", "scale"),
 		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.FailOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
 		return err

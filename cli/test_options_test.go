@@ -97,7 +97,7 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 	// The file has the first three outside the section "test".
 	const notInSection = "name baseline seed first budget show-limits"
 	// The packages send all but the server in other fields of their request.
-	const notInPackages = "name baseline command programs environment request migrate setup check server"
+	const notInPackages = "name baseline command programs environment request migrate setup prepare check server"
 	const java, javaFlag = "java/src/main/java/io/holdfast/", `flag\("([\w-]+)"`
 	javaNames := slices.Concat(
 		namesInSource(t, java+"App.java", ".*", javaFlag), namesInSource(t, java+"Options.java", ".*", javaFlag))
@@ -114,7 +114,7 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 		"npm":         {nodeNames, notInPackages},
 		"Maven":       {javaNames, notInPackages},
 		"holdfast.App": {appOptions(), "name seed command once fail-on redis topology server clone-databases " +
-			"programs procfile scale environment postgres migrate migrate-input outbound stubs serial serial-ignore"},
+			"programs procfile scale environment postgres migrate migrate-input prepare outbound stubs serial serial-ignore"},
 	} {
 		got := slices.Sorted(slices.Values(slices.Concat(c.has, strings.Fields(c.notApplicable))))
 		want := slices.Sorted(slices.Values(tagsOf[options.Options]("option")))

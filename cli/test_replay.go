@@ -45,6 +45,7 @@ func (f *testFlags) replay(only *plan.Plan) string {
 		add("migrate-input", runs.Quote(pattern), true)
 	}
 	addHidden("setup", f.Setup)
+	addHidden("prepare", f.Prepare)
 	addHidden("request", f.Requests...)
 	addHidden("check", f.Check)
 	add("once", quoteWithout(f.Once, secrets.FindKnown(f.Once), secrets), f.Once != "") // "password: .*" has none

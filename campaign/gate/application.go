@@ -28,6 +28,8 @@ type Application struct {
 	FailOn         string
 	CloneDatabases bool
 	Quick          bool
+	// Prepare calls the server in each run, before the requests do.
+	Prepare string
 	// Postgres makes holdfast start PostgreSQL. Migrate implies it.
 	Postgres bool
 	Migrate  string
@@ -56,7 +58,7 @@ func ReadApplication(path string) (*Application, error) {
 	}
 	a := &Application{
 		Name: o.Name, Baseline: o.Baseline, Command: o.Command, Requests: o.Requests,
-		Setup: o.Setup, Check: o.Check, Once: o.Once,
+		Setup: o.Setup, Prepare: o.Prepare, Check: o.Check, Once: o.Once,
 		Real: o.Real, CloneDatabases: o.CloneDatabases, Redis: o.Redis, Topology: o.Topology, Server: o.Server,
 		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
 		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn, Quick: o.Quick,

@@ -43,6 +43,8 @@ type Options struct {
 	// Setup and Check are shell commands that run before and after each run.
 	Setup string `option:"setup"`
 	Check string `option:"check" app:"Invariant"`
+	// Prepare is a shell command that calls the server in each run, before the requests do.
+	Prepare string `option:"prepare"`
 	// Once is a regular expression for text that the workers must not print twice.
 	Once string `option:"once"`
 	// Serial requires each run to agree with runs of one worker at a time. SerialIgnore has regular expressions for

@@ -12,6 +12,7 @@ type Section[D ~int64] struct {
 	Requests       []string `yaml:"request"`
 	Workers        int      `yaml:"workers"`
 	Setup          string   `yaml:"setup"`
+	Prepare        string   `yaml:"prepare"`
 	Check          string   `yaml:"check"`
 	Once           string   `yaml:"once"`
 	Serial         bool     `yaml:"serial"`

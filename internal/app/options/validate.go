@@ -75,6 +75,9 @@ func (o *Options) checkProgram(f FrontEnd) error {
 			f.Name("serial-ignore"), f.Name("serial"))
 	case slices.Contains(o.SerialIgnore, ""):
 		return fmt.Errorf("%s is empty: give a regular expression, such as '^stats:'", f.Name("serial-ignore"))
+	case o.Prepare != "" && len(o.Requests) == 0:
+		return fmt.Errorf("%s calls a server before %s does: add a request, or use %s for a program that is no server",
+			f.Name("prepare"), f.Name("request"), f.Name("setup"))
 	case len(o.MigrateInputs) > 0 && o.Migrate == "":
 		return fmt.Errorf("%s names the inputs of a migration: add %s, or remove it",
 			f.Name("migrate-input"), f.Name("migrate"))

@@ -6,8 +6,9 @@
 //
 // The package uses these terms:
 //
-//   - An actor is code of the application that a run starts: a worker, the setup, the check or a request command.
-//     It is a program (package subprocess) or a Go function. Each start of an [Actor] gets a [Client].
+//   - An actor is code of the application that a run starts: a worker, the setup, the preparation, the check or a
+//     request command. It is a program (package subprocess) or a Go function. Each start of an [Actor] gets a
+//     [Client].
 //   - An original is a process that is started once and stopped during its startup. Each run continues a copy of
 //     that process, and so saves the startup. An [Origin] identifies an original.
 //   - A slot is the nanosecond of every microsecond at which only one actor, or one part of the runner, wakes up.
@@ -42,6 +43,8 @@ type App struct {
 	// Requests, if any, make the worker a [Server] that should listen on Port, or on [DefaultPort].
 	Requests []Actor
 	Port     int
+	// Prepare, if not nil, calls the server before the requests do.
+	Prepare Actor
 	// Once, if not nil, matches text that the workers must not print twice.
 	Once *regexp.Regexp
 	// Servers, if not nil, connects to the real servers that the user has named. Clones connects to this
@@ -172,6 +175,8 @@ type Setting struct {
 	replicas *roster
 	// identity is set by [Client.RunID]. A run that is restarted keeps its setting.
 	identity *byte
+	// restartsForCheck is true if the check gets new servers, because those of the workers have failed it.
+	restartsForCheck bool
 	// migration is nil unless the run consists of the setup, which is a migration.
 	migration *Migration
 }

@@ -45,6 +45,9 @@ func (r *run) awaitListener(n, target int, at, stop time.Duration) *Client {
 	for ; at < stop && slices.ContainsFunc(r.workers(), runs); at += time.Second {
 		time.Sleep(untilSlot(requestSlot+n, at-r.now()))
 		if replica := nth(r.entrance(), target); replica != nil {
+			if r.findServers() {
+				return nil
+			}
 			return replica
 		}
 	}

@@ -25,10 +25,15 @@ func (c *Client) listensOn(port int) bool {
 }
 
 // callees returns the workers that a caller may mean by an address, including those that have ended, and its port.
-func (r *run) callees(caller plan.Replica, address string) (all []*Client, port int) {
+// An assistant calls other assistants.
+func (r *run) callees(caller plan.Replica, address string, forAssistant bool) (all []*Client, port int) {
 	host, text, _ := net.SplitHostPort(address)
 	port, _ = strconv.Atoi(text)
-	for _, c := range r.workers() {
+	candidates := r.currentAssistants()
+	if !forAssistant {
+		candidates = r.workers()
+	}
+	for _, c := range candidates {
 		program := c.Replica(c.Worker).Program
 		isNamed := strings.EqualFold(host, program) || strings.EqualFold(host, c.HostName(c.Worker))
 		// The replicas of one program are not on one machine, because they all have the same port.
@@ -44,7 +49,7 @@ func (r *run) callees(caller plan.Replica, address string) (all []*Client, port 
 func (c *Client) dialWorker(address string) (_ net.Conn, isKnown bool, _ error) {
 	caller := c.Replica(c.Worker)
 	caller.Number = cmp.Or(c.arrival, caller.Number)
-	callees, port := c.run.callees(caller, address)
+	callees, port := c.run.callees(caller, address, c.assists)
 	if len(callees) == 0 || c.Worker == 0 {
 		return nil, false, nil
 	}
@@ -72,7 +77,7 @@ func (c *Client) noteMissedCall(address string) {
 // forgetEarlyCalls removes the refusals of the addresses at which a worker has listened later.
 func (r *run) forgetEarlyCalls() {
 	isWorkers := func(refusal trace.Refusal) bool {
-		callees, port := r.callees(r.setting.Replica(refusal.Worker), refusal.Address)
+		callees, port := r.callees(r.setting.Replica(refusal.Worker), refusal.Address, false)
 		return slices.ContainsFunc(callees, func(c *Client) bool { return c.listensOn(port) })
 	}
 	var refusals []trace.Refusal

@@ -23,8 +23,16 @@ type Client struct {
 	// replica is where a request command sends its requests. It is nil for other actors.
 	replica *Client
 	// arrival numbers the request commands from 1. In a service it equals Worker.
-	arrival int
-	isSetup bool
+	arrival           int
+	isSetup, prepares bool
+	// servers are those that the preparation or the check may call. isUnanswered is true if one has not responded.
+	servers      []*Client
+	isUnanswered atomic.Bool
+	// assists is true for an assistant. heir is the assistant that has taken over a worker's process, and it runs once
+	// its channel thawed is closed.
+	assists bool
+	heir    atomic.Pointer[Client]
+	thawed  chan struct{}
 	// When the actor ends, exit is set and killed is closed.
 	exit   trace.Exit
 	killed chan struct{}
@@ -59,6 +67,10 @@ type commandLog struct {
 	// readOutput is true if the actor may have read what the workers printed.
 	readOutput bool
 	read       readSet
+	// written are the tables that the actor may have changed.
+	written []string
+	// trouble is how a server has failed the actor, or "".
+	trouble string
 }
 
 // commandNumber is the client number in the simulated world of the setup, the check and the request
@@ -73,7 +85,7 @@ func (r *run) newClient(worker, number int) *Client {
 }
 
 // isWorker reports whether the actor's requests are recorded, and suffer faults.
-func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil }
+func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil && !c.assists }
 
 // Locates reports whether the actor must find the source line of each request, even if that is slow.
 func (c *Client) Locates() bool { return c.Locate && c.isWorker() }
@@ -93,7 +105,9 @@ func (c *Client) running() Instance {
 
 func (c *Client) kill(instance Instance) {
 	time.Sleep(untilSlot(c.slot(), 0)) // the actor may be in the middle of a write
-	instance.Kill()
+	if c.heir.Load() == nil {
+		instance.Kill()
+	}
 }
 
 func (c *Client) noteExit(exit trace.Exit) {
@@ -120,7 +134,7 @@ func (c *Client) wait() trace.Exit {
 }
 
 // Exit reports that the actor has ended by itself.
-func (c *Client) Exit(status int) { c.end(trace.Exit{Status: status}) }
+func (c *Client) Exit(status int) { c.acting().end(trace.Exit{Status: status}) }
 
 // end ends the actor, unless it has ended before.
 func (c *Client) end(exit trace.Exit) {
@@ -153,7 +167,7 @@ func (c *Client) Ended() bool {
 // Unable reports that the actor cannot be run, and ends it.
 func (c *Client) Unable(reason string) {
 	c.Unknown(reason)
-	c.end(trace.Exit{Killed: true})
+	c.acting().end(trace.Exit{Killed: true})
 }
 
 // Unknown reports that the run proves nothing. The first reason is kept.
@@ -181,6 +195,13 @@ func (c *Client) Requests() int { return int(c.requests.Load()) }
 // Step is called whenever the actor is about to run, and blocks while the actor is paused. A pause that is
 // planned for a time begins here, before the actor sends a request and so starts its timeout.
 func (c *Client) Step() {
+	if c.heir.Load() == nil {
+		c.step()
+	}
+	c.acting().awaitThaw()
+}
+
+func (c *Client) step() {
 	r := c.run
 	c.delayIfIdle()
 	c.pauseIfDue(func(f plan.Fault) bool {
@@ -191,7 +212,7 @@ func (c *Client) Step() {
 		c.end(trace.Exit{Killed: true})
 	}
 	if c.stopping.Load() && r.canStop(c.Worker) {
-		c.end(trace.Exit{Stopped: true})
+		c.stop()
 	}
 }
 
@@ -199,6 +220,7 @@ func (c *Client) Step() {
 // about a file, or has run outside the simulation's view. sawOutput is true if that data may include
 // what the workers printed.
 func (c *Client) Examined(sawOutput bool) {
+	c = c.acting()
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
 	c.log.examined = true

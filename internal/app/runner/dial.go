@@ -19,6 +19,7 @@ const RedisAddress = "127.0.77.1:1"
 // Dial connects to the simulated Redis, to a real server that the user has named, to a port of
 // the application, or to a service for which holdfast answers.
 func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err error) {
+	c = c.acting()
 	r, protocol := c.run, ""
 	if c.Ended() {
 		return nil, net.ErrClosed
@@ -44,6 +45,9 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	case t == nil && port != 0:
 		return c.dialLocal(c, port)
 	case t == nil:
+		if port, ok := c.callsService(address); ok {
+			return c.dialService(port)
+		}
 		if conn, isKnown, err := c.dialWorker(address); isKnown {
 			return conn, err
 		}
@@ -119,6 +123,7 @@ func (r *run) isDefaultRedis(address string) bool {
 // Refused reports that the actor wanted a server that the user has not named. The address is a host
 // and a port, or the path of a Unix socket.
 func (c *Client) Refused(address string) {
+	c = c.acting()
 	if c.tolerate(address) {
 		return
 	}

@@ -25,9 +25,10 @@ func (r *run) checkInvariant() error {
 	if err := r.writeOutput(); err != nil || r.isUnknown() {
 		return err
 	}
-	var firstAccess int
-	r.locked(func() { firstAccess = len(r.Accesses) })
-	check := r.command(checkCommand)
+	check, firstAccess, ok := r.runCheck()
+	if !ok {
+		return nil
+	}
 	if err := r.judgeCheck(check, firstAccess); err != nil {
 		return err
 	}
@@ -118,13 +119,12 @@ func (r *run) writeLines(name string, lines []printedLine) error {
 	return os.WriteFile(path, []byte(output.String()), 0o600)
 }
 
-// noteVisibility records what the invariant can see of the workers' work. setupData identifies the
-// files that the setup left.
-func (r *run) noteVisibility(setupData string) {
+// noteVisibility records what the invariant can see of the workers' work.
+func (r *run) noteVisibility() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	seesFiles := r.read.files || r.read.everything
-	r.Visible = r.InProcess || (seesFiles && r.data != setupData)
+	r.Visible = r.InProcess || (seesFiles && r.data != r.startingData)
 	if r.setting.Serves() {
 		return
 	}

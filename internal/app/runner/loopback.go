@@ -48,7 +48,9 @@ func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 	r := c.run
 	near, far := newLoopback(c, to)
 	switch {
-	case to == c:
+	case to == c, c.assists:
+	case c.Worker == 0:
+		observeCall(near, far)
 	case to == c.replica: // a shared replica works for the request's own worker
 		observeRequests(c.Worker, near, far)
 	default:
@@ -93,6 +95,8 @@ type loopback struct {
 	client   *Client
 	// sent and arrived observe what is written to this end.
 	sent, arrived func([]byte)
+	// closed, if not nil, is called when this end is closed.
+	closed func()
 
 	mu sync.Mutex
 	// previous is closed when the peer has read the previous write.
@@ -124,19 +128,27 @@ func (l *loopback) enqueue(deliver func()) {
 }
 
 func (l *loopback) Write(b []byte) (int, error) {
-	if l.client.Ended() {
+	if l.client.acting().Ended() {
 		return 0, net.ErrClosed
 	}
 	b = slices.Clone(b)
-	l.sent(b)
+	isObserved := l.client.heir.Load() == nil // the connection of a worker may outlive it
+	if isObserved {
+		l.sent(b)
+	}
 	l.enqueue(func() {
-		l.arrived(b)
+		if isObserved {
+			l.arrived(b)
+		}
 		_, _ = l.out.Write(b) // the peer may have closed its end
 	})
 	return len(b), nil
 }
 
 func (l *loopback) Close() error {
+	if l.closed != nil {
+		l.closed()
+	}
 	l.enqueue(func() { _ = l.out.Close() }) // a pipe has no such error
 	return l.Conn.Close()
 }

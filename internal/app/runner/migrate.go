@@ -101,6 +101,14 @@ func (r *run) remarkSQLErrors(output []string) {
 }
 
 // CommandName returns what messages call an actor that is no worker.
+func (c *Client) CommandName() string {
+	if c.prepares {
+		return prepareName
+	}
+	return c.Setting.CommandName()
+}
+
+// CommandName returns what messages call the setup and the check.
 func (s *Setting) CommandName() string {
 	if s.migrates() {
 		return "the migration"

@@ -125,7 +125,11 @@ func (a *App) prepare(p plan.Plan, s *Setting) {
 		probes = nil
 	}
 	for i, start := range slices.Concat(workerStarts(p, s.Workload), probes) {
-		origin, ok := s.workerOrigin(i+1, s.Shift+start.Truncate(time.Microsecond))
+		delay := s.Shift + start.Truncate(time.Microsecond)
+		if p.ColdStart || !slices.Contains(s.ServerPrograms, s.Replica(i+1).Program) {
+			delay += s.Lead
+		}
+		origin, ok := s.workerOrigin(i+1, delay)
 		if ok && a.Worker != nil && start != plan.Never {
 			a.Worker.Prepare(i+1, origin, s)
 		}

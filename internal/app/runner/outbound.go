@@ -32,7 +32,7 @@ func (c *Client) dialProvider(address string) *tap {
 	r := c.run
 	host, text, _ := net.SplitHostPort(address)
 	port, _ := strconv.Atoi(text)
-	mayCall := c.isWorker() || (c.isSetup && !isLocal(host))
+	mayCall := c.isWorker() || c.assists || ((c.isSetup || c.prepares) && !isLocal(host))
 	isOwn := isLocal(host) && slices.Contains(c.OwnPorts, port)
 	if r.provider == nil || !mayCall || isOwn || deployment.LooksLikeStore(address) {
 		return nil
@@ -85,7 +85,7 @@ type callObserver struct{ tap *tap }
 
 // Called lets the invariant see a call that takes effect, as if the worker had printed it.
 func (o callObserver) Called(call *outbound.Call) func(outbound.Result) {
-	c, r, event := o.tap.client, o.tap.client.run, int(o.tap.latest.Load())
+	c, r, event := o.tap.client.acting(), o.tap.client.run, int(o.tap.latest.Load())
 	if !c.isWorker() {
 		return func(outbound.Result) {}
 	}

@@ -65,7 +65,8 @@ func (r *run) addAccess(server string, s *history.Server) {
 		}
 	}
 	var sender *Client
-	if worker, _ := strconv.Atoi(strings.TrimPrefix(s.Client, "c")); worker >= 1 && worker <= len(r.clients) {
+	worker, _ := strconv.Atoi(strings.TrimPrefix(s.Client, "c"))
+	if worker >= 1 && worker <= len(r.clients) && r.clients[worker-1].heir.Load() == nil {
 		sender = r.clients[worker-1]
 		r.linkToRequest(&a, r.sequencer.sender(worker), s)
 	}

@@ -21,7 +21,7 @@ func (r *run) refill(at time.Duration, spared ...string) {
 	r.record(note(0, 0, "the setup runs again"))
 	r.spared.Store(new(slices.Concat(r.setting.Pools, spared)))
 	defer r.spared.Store(nil)
-	r.command(setupCommand)
+	r.command(setupCommand, nil)
 }
 
 // flush matches a command that deletes all keys.

@@ -69,6 +69,7 @@ var FileAccesses = map[trace.Verb]string{
 // [trace.Read], [trace.Overwrite], or 0 for a file that is opened for both. SQLite's reads, writes
 // and commits also have [trace.Embedded], and the operations on a directory have [trace.Directory].
 func (c *Client) File(verb trace.Verb, name, location string) {
+	c = c.acting()
 	r, prefix := c.run, FileAccesses[verb]+" "
 	c.mark(prefix + name)
 	if !c.isWorker() || c.Ended() {

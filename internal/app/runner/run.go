@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster/sim"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
-	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -61,8 +59,8 @@ type run struct {
 	failedCommand Actor
 	// changedClock is true if the next run has another clock in PostgreSQL.
 	changedClock bool
-	// data is the hash of the files that the workers left in the run's directory.
-	data string
+	// startingData and data are the hashes of the files that the workers found and left in the run's directory.
+	startingData, data string
 	// readOutput is true if the check read what the workers printed, and read is what else it read.
 	readOutput bool
 	read       readSet
@@ -81,8 +79,10 @@ type run struct {
 	decoder     *decoder
 	// clients are the workers.
 	clients []*Client
-	printed []printedLine
-	marks   []mark
+	// assistants are the servers that work for the preparation or the check.
+	assistants []*Client
+	printed    []printedLine
+	marks      []mark
 	// fastForward is nil in an exact run.
 	fastForward *fastForward
 	// pending are the faults that have yet to strike.
@@ -315,10 +315,8 @@ func (r *run) runActors() error {
 	if err := r.runSetup(); err != nil {
 		return err
 	}
-	setupData := ""
-	if r.Calm {
-		setupData = r.hashDir()
-	}
+	r.noteStartingData()
+	defer func() { r.dismiss(r.currentAssistants()) }()
 	if err := r.runWorkers(); err != nil {
 		return err
 	}
@@ -335,74 +333,16 @@ func (r *run) runActors() error {
 		r.recordState()
 	}
 	err := r.checkInvariant()
+	r.dismiss(r.currentAssistants()) // the check may not have run
 	r.markChecked()
 	if s := r.scheduler.Load(); s != nil {
 		s.recorder.finish()
 	}
 	if r.Calm {
-		r.noteVisibility(setupData)
+		r.noteVisibility()
 	}
 	if !r.IsBroken() && !r.Experiment.IsSerial {
 		r.probeLeftBehind()
 	}
 	return errors.Join(err, r.setting.Context.Err())
-}
-
-func (r *run) runSetup() error {
-	if r.app.Setup == nil {
-		return nil
-	}
-	r.locked(func() { r.SetupBegan = time.Since(trace.Epoch).Truncate(time.Microsecond) })
-	result := r.command(setupCommand)
-	r.remarkSQLErrors(result.output)
-	if result.status == 0 || r.isUnknown() {
-		return nil
-	}
-	message := r.setting.WithDirections(format.OneLine(format.Excerpt(result.output)))
-	message = cmp.Or(message, "it printed nothing")
-	name := "the setup"
-	if r.setting.migrates() {
-		name = r.setting.CommandName()
-	}
-	return fmt.Errorf("%s failed with exit status %d: %s", name, result.status, message)
-}
-
-// commandTimeout is the virtual time that the setup and the check may take.
-const commandTimeout = 10 * time.Minute
-
-// commandResult is what the setup or the check has done.
-type commandResult struct {
-	commandLog
-	client *Client
-	status int
-}
-
-// commandKind specifies whether a command is the setup or the check.
-type commandKind int
-
-const (
-	checkCommand commandKind = iota
-	setupCommand
-)
-
-// command runs the setup or the check.
-func (r *run) command(kind commandKind) commandResult {
-	c, actor := r.newClient(0, commandNumber), r.app.Check
-	if kind == setupCommand {
-		c.isSetup, actor = true, r.app.Setup
-	}
-	instance := c.start(actor)
-	c.sleep(commandTimeout)
-	if !c.Ended() {
-		c.Unable(c.CommandName() + " has not ended after 10 minutes of virtual time; " +
-			"it must close its connections and exit")
-	}
-	instance.Kill()
-	exit := c.wait()
-	if exit.Status != 0 {
-		r.failedCommand = actor
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return commandResult{commandLog: c.log, client: c, status: exit.Status}
 }

@@ -50,11 +50,19 @@ func (c *Client) Listening(port int) {
 
 // Port returns the port on which a replica should listen, or on which a request finds its replica.
 func (c *Client) Port() int {
+	if c.replica != nil {
+		return c.replica.entrancePort()
+	}
+	return cmp.Or(c.run.app.Port, DefaultPort)
+}
+
+// entrancePort returns the port at which a server that listens gets its requests.
+func (c *Client) entrancePort() int {
+	port := c.Port()
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
-	port := cmp.Or(c.run.app.Port, DefaultPort)
-	if c.replica != nil && !slices.Contains(c.replica.ports, port) {
-		return slices.Min(c.replica.ports) // the ports that the system chooses are high
+	if !slices.Contains(c.ports, port) {
+		return slices.Min(c.ports) // the ports that the system chooses are high
 	}
 	return port
 }
@@ -86,7 +94,10 @@ func (s *stage) serve(c *Client, i int, start, stop time.Duration) trace.Exit {
 // finishServing stops the servers once they are silent, and completes the exits of their workers.
 func (s *stage) finishServing() {
 	interrupted := s.awaitSilence(s.members(), s.stop())
-	s.stopServers()
+	for _, c := range s.members() {
+		c.stop()
+	}
+	s.killed.Wait()
 	s.finishAttribution()
 	for _, c := range s.members() {
 		exit := c.serviceExit(s.Exit(c.Worker), interrupted)

@@ -49,6 +49,11 @@ func (s *stage) target(arrival int) int {
 // execute runs the workers and the requests until all have ended.
 func (s *stage) execute() error {
 	isProbe := s.first > 1
+	if !isProbe {
+		if isReady, err := s.prepareApart(); !isReady {
+			return err
+		}
+	}
 	if s.setting.Serves() {
 		if isReady, err := s.startServers(); !isReady {
 			return err

@@ -1,12 +1,10 @@
 package runner
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -28,6 +26,12 @@ func (s *stage) startServers() (isReady bool, _ error) {
 		if c.Inconclusive() || c.Ended() {
 			s.stopServers()
 			return false, c.startupError()
+		}
+	}
+	if s.first == 1 && s.hasOwnServers() {
+		if err := s.runPreparation(s.members()[:1]); err != nil || s.isUnknown() {
+			s.stopServers()
+			return false, err
 		}
 	}
 	s.endStartup()
@@ -58,13 +62,18 @@ func (s *stage) startServer(c *Client, deadline time.Duration) bool {
 		<-c.killed
 		c.kill(instance)
 	})
+	return c.awaitReady(deadline)
+}
+
+// awaitReady reports whether a server that has been started is ready by a deadline.
+func (c *Client) awaitReady(deadline time.Duration) bool {
 	for !c.Ended() && !c.isReady() {
 		if c.run.now() > deadline {
 			return false
 		}
 		c.sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 	}
-	if server, ok := instance.(Server); ok {
+	if server, ok := c.running().(Server); ok && c.Serves() {
 		server.Ready()
 	}
 	return !c.Ended()
@@ -97,8 +106,7 @@ func (c *Client) startupError() error {
 	if status == 0 {
 		c.run.locked(func() { c.run.Deaf = c.Worker })
 	}
-	output := cmp.Or(format.OneLine(format.Excerpt(c.run.rawLines(c.Worker))), "it printed nothing")
-	return fmt.Errorf("the server exited with status %d before it got a request: %s", status, c.WithDirections(output))
+	return fmt.Errorf("the server exited with status %d before it got a request: %s", status, c.lastWords())
 }
 
 // rawLines returns the lines of a worker that the trace has, with their secrets.

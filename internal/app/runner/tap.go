@@ -71,7 +71,7 @@ func (t *tap) SetLocation(location string) {
 }
 
 func (t *tap) Write(b []byte) (int, error) {
-	c := t.client
+	c := t.client.acting()
 	if c.Ended() {
 		return 0, net.ErrClosed
 	}
@@ -125,7 +125,11 @@ func (t *tap) noteRead(b []byte) {
 	r := t.client.run
 	r.noteServerFiles(b)
 	r.locked(func() {
-		t.client.log.read.add(t.kind, request)
+		log := &t.client.acting().log
+		log.read.add(t.kind, request)
+		if t.kind.IsSQL() && request.Effect != wire.Reads {
+			log.written = append(log.written, request.Op.Objects...)
+		}
 		r.stamped = wire.AddColumns(r.stamped, request.Clock.Stamped...)
 	})
 }
@@ -199,7 +203,7 @@ func (t *tap) receive(b []byte) (int, error) {
 	if n == 0 {
 		return n, err
 	}
-	if !c.isWorker() {
+	if !c.acting().isWorker() {
 		t.match(b[:n]) // the decoder must follow the conversation
 		return n, err
 	}

@@ -38,7 +38,7 @@ func (a *App) Transcribe(workers int, write func(Transcript) error) (_ *trace.Tr
 	r.checkOnce()
 	r.markChecked()
 	if r.Calm {
-		r.noteVisibility("")
+		r.noteVisibility()
 	}
 	return r.finish(), nil
 }

@@ -35,13 +35,16 @@ func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
 	}
 	r.expect(start, stop)
 	c.sleepToSlot(start - r.now())
-	if r.isUnknown() || c.Ended() {
-		return trace.Exit{Killed: true}
+	instance := c.running() // a server starts before the preparation
+	if instance == nil {
+		if r.isUnknown() || c.Ended() {
+			return trace.Exit{Killed: true}
+		}
+		if start > 0 {
+			r.record(note(c.Worker, trace.Start, "starts"))
+		}
+		instance = c.start(r.app.Worker)
 	}
-	if start > 0 {
-		r.record(note(c.Worker, trace.Start, "starts"))
-	}
-	instance := c.start(r.app.Worker)
 	c.sleepToSlot(stop - r.now())
 	if late := c.pausedFor(); late > 0 {
 		c.sleepToSlot(late + time.Second)
@@ -50,7 +53,7 @@ func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
 	for end := r.now() + plan.StopGrace; !c.Ended() && !r.canStop(c.Worker) && r.now() < end; {
 		c.sleepToSlot(stopInterval)
 	}
-	c.end(trace.Exit{Stopped: true})
+	c.stop()
 	exit := c.wait()
 	r.locked(func() { exit.Listened = len(c.ports) > 0 })
 	c.kill(instance)

@@ -25,7 +25,7 @@ type startup struct {
 }
 
 func (s startup) next() (r result, _ error) {
-	writesAtStartup := s.alone.Any(func(e *trace.Event) bool {
+	writesAtStartup := s.alone.AnyUnprepared(func(e *trace.Event) bool {
 		return e.At < s.planner.warmup && changesData(e) && s.alone.facts.RoleOf(e.Worker) == trace.Service
 	})
 	if !writesAtStartup || s.Workers == 1 {

@@ -2,6 +2,7 @@ package subprocess
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -27,8 +28,8 @@ type Options struct {
 	// Command is the only program, unless there are named Programs.
 	Command  []string
 	Programs map[string]options.Program `json:",omitempty"`
-	// Migrate, Setup and Check are shell commands, and Once is a regular expression. Each may be empty.
-	Migrate, Setup, Check, Once string
+	// Migrate, Setup, Prepare and Check are shell commands, and Once is a regular expression. Each may be empty.
+	Migrate, Setup, Prepare, Check, Once string
 	// MigrateInputs are the patterns of the files that Migrate reads, if the user has named them.
 	MigrateInputs []string `json:"-"`
 	// Requests are shell commands that run against each worker, a server, with $PORT set.
@@ -61,6 +62,7 @@ func NewOptions(o options.Options) Options {
 	return Options{
 		Command: o.Command, Programs: programs, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
 		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, MigrateInputs: o.MigrateInputs, Seed: o.Seed, Stubs: o.Stubs,
+		Prepare: o.Prepare,
 	}
 }
 
@@ -139,11 +141,17 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 	a.SourceLine = worker.sourceLine
 	a.Port, a.Programs = userPort(), slices.Sorted(maps.Keys(worker.programs))
 	for _, text := range o.Requests {
-		a.Requests = append(a.Requests, NewRequest(text, hooks))
+		a.Requests = append(a.Requests, NewRequest("the request", text, hooks))
+	}
+	if o.Prepare != "" {
+		a.Prepare = NewRequest("--prepare", o.Prepare, hooks)
 	}
 	for actor, text := range map[*runner.Actor]string{&a.Setup: o.Setup, &a.Check: o.Check} {
 		if text != "" {
 			command := NewCommand(text, hooks, servers)
+			if len(o.Requests) > 0 {
+				command.env = callerEnvironment(cmp.Or(a.Port, runner.DefaultPort))
+			}
 			*actor, b.programs = command, append(b.programs, command.Program)
 		}
 	}

@@ -55,6 +55,7 @@ func (o *Options) migrate(s runner.Setting, m *migration) (result migrationResul
 	}
 	own := *o
 	own.Setup, own.Check, own.Clones, own.Remarks = o.Migrate, "", nil, nil
+	own.Requests, own.Prepare = nil, ""
 	own.Seed = ^o.Seed // or a run would draw the UUIDs that the migration has stored
 	if o.Postgres.KnowsOnlyASCII {
 		own.Remarks = []string{"the case of letters outside ASCII in PostgreSQL: the locale C.UTF-8 is missing"}

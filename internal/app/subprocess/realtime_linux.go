@@ -81,6 +81,7 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 func (m *Command) realTimeEnvironment(c *runner.Client, redis netip.AddrPort, socketDir string) []string {
 	env := []string{fmt.Sprint(redisVariable, "=redis://", redis), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
 	env = append(env, c.Environment()...) // these lead nowhere in real time, but the user's own might
+	env = append(env, m.env...)
 	if c.Postgres {
 		env = append(env, deployment.PostgresEnvironment(socketDir)...)
 	}

@@ -12,7 +12,7 @@ import (
 
 // Secrets returns the secrets of the options and the environment.
 func (o Options) Secrets() secret.Redactor {
-	scripts := strings.Join(append([]string{o.Migrate, o.Setup, o.Check}, o.Requests...), " ")
+	scripts := strings.Join(append([]string{o.Migrate, o.Setup, o.Prepare, o.Check}, o.Requests...), " ")
 	words, env := slices.Concat(o.Command, o.Real, o.Redis, strings.Fields(scripts)), os.Environ()
 	for _, name := range slices.Sorted(maps.Keys(o.Programs)) {
 		p := o.Programs[name]

@@ -24,3 +24,8 @@ const (
 
 // TimeOfDay returns what a correct clock shows at a time of the run.
 func (t *Trace) TimeOfDay(at time.Duration) time.Time { return Epoch.Add(t.Began + t.Startup + at) }
+
+// AnyUnprepared is like [Trace.Any], but leaves out the events of the [Conditions.Preparation].
+func (t *Trace) AnyUnprepared(match func(*Event) bool) bool {
+	return t.Any(func(e *Event) bool { return (e.At < -t.Preparation || !e.IsStartup()) && match(e) })
+}

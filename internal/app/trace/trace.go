@@ -85,6 +85,8 @@ type Conditions struct {
 	// of a service then took to get ready.
 	Began   time.Duration
 	Startup time.Duration `json:",omitempty"`
+	// Preparation is the last part of Startup, in which the servers have worked for --prepare.
+	Preparation time.Duration `json:",omitempty"`
 	// SetupBegan is the time from [Epoch] to the setup's start.
 	SetupBegan time.Duration `json:",omitempty"`
 	// Calm is true if the run's plan has no fault and no forced order of requests. Any other run has start

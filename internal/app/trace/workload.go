@@ -91,4 +91,10 @@ type Network struct {
 	OwnPorts []int `json:",omitempty"`
 	// WebServers are addresses whose HTTP clients are silent at first, as if they waited for a mail server.
 	WebServers []string `json:",omitempty"`
+	// CheckCalls is true if the check calls the service.
+	CheckCalls bool `json:",omitempty"`
+	// ServerPrograms are those of several programs that listen, if the preparation or the check needs them. With a
+	// preparation they start first, and Lead is how much later the other programs do.
+	ServerPrograms []string      `json:",omitempty"`
+	Lead           time.Duration `json:",omitempty"`
 }

@@ -49,7 +49,9 @@ func (t *test) appArguments(flags []string) ([]string, error) {
 	for _, step := range []struct {
 		flag    string
 		command *Command
-	}{{"--migrate", t.App.Migrate}, {"--setup", t.App.Setup}, {"--check", t.App.Check}} {
+	}{
+		{"--migrate", t.App.Migrate}, {"--setup", t.App.Setup}, {"--prepare", t.App.Prepare}, {"--check", t.App.Check},
+	} {
 		if step.command != nil {
 			args = append(args, step.flag, t.script(*step.command))
 		}

@@ -54,6 +54,7 @@ type App struct {
 	Worker  *Command `json:"worker"`
 	Migrate *Command `json:"migrate"`
 	Setup   *Command `json:"setup"`
+	Prepare *Command `json:"prepare"`
 	Check   *Command `json:"check"`
 	// Requests, if any, are sent to the worker, which is then a server.
 	Requests []Command `json:"requests"`

@@ -59,7 +59,7 @@ async function runLock (test, lock, options) {
  */
 async function runApp (test, app) {
   const { worker, procfile, programs = {}, scale = {}, request = [], postgres, migrate, setup, check, once, workers, duration, real, cloneDatabases, redis, topology, failOn, fenced, quick, first, orders, faults, grace, lockKey, dataKey, showLimits, budget, seed, ...others } = app
-  const { outbound, stubs, serial, serialIgnore, migrateInput, ...common } = others
+  const { outbound, stubs, serial, serialIgnore, migrateInput, prepare, ...common } = others
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   /** @type {(role: string, step: App['setup']) => object | undefined} */
   const command = (role, step) => {
@@ -67,7 +67,7 @@ async function runApp (test, app) {
     if (typeof step === 'string') return { shell: step }
     return { args: typeof step === 'function' ? childCommand(test, role, common) : step }
   }
-  const commands = Object.entries({ worker, migrate, setup, check }).map(([role, step]) => [role, command(role, step)])
+  const commands = Object.entries({ worker, migrate, setup, prepare, check }).map(([role, step]) => [role, command(role, step)])
   const requests = [request].flat().map((step, i) => command(`request-${i}`, step))
   const named = Object.entries(programs).map(([name, program]) => {
     const { command: step, environment = {}, ...rest } =

@@ -102,6 +102,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   request?: Exclude<Step, string[]> | Step[]
   /** Runs before each run. */
   setup?: Step
+  /** Calls the server in each run, before the requests and without faults: to log in, or to load data. */
+  prepare?: Step
   /** Runs after each run. The test fails if it fails, throws or returns false. */
   check?: Step
   /** A regular expression. The test fails if a line of output that matches appears twice. */

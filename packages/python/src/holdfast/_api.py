@@ -140,6 +140,7 @@ class Holdfast:
         scale: Mapping[str, int] | None = None,
         request: Request | Sequence[Request] = (),
         setup: Command | None = None,
+        prepare: Command | None = None,
         check: Command | None = None,
         once: str | None = None,
         serial: bool = False,
@@ -177,10 +178,11 @@ class Holdfast:
         Times are in seconds.
 
         With one request or a list of them, worker is the start command of a server.
+        prepare then calls it before the requests, and check may call it too.
         In place of worker, procfile or programs name several programs, and scale sets their replicas.
         """
         __tracebackhide__ = True
-        commands = {"worker": worker, "migrate": migrate, "setup": setup, "check": check}
+        commands = {"worker": worker, "migrate": migrate, "setup": setup, "prepare": prepare, "check": check}
         app: dict[str, object] = {role: self._command(role, command) for role, command in commands.items() if command is not None}
         requests = [request] if callable(request) or isinstance(request, str) else request
         app["requests"] = [self._command("request", command) for command in requests]

@@ -1,6 +1,6 @@
 """Runs a class or function of a test module in a process that holdfast starts.
 
-python -m holdfast._child lock|worker|request|migrate|setup|check FILE MODULE NAME
+python -m holdfast._child lock|worker|request|migrate|setup|prepare|check FILE MODULE NAME
 """
 
 import functools
@@ -33,7 +33,7 @@ def _load(file: str, name: str, loader: type[SourceFileLoader]) -> types.ModuleT
 
 def main(role: str, file: str, module: str, name: str) -> None:
     loader = SourceFileLoader
-    if role in ("setup", "check"):  # the code under test stays as it is
+    if role in ("setup", "prepare", "check"):  # the code under test stays as it is
         from holdfast import _asserts
 
         loader = _asserts.install(file)

@@ -99,6 +99,16 @@ public final class App extends Options<App> {
         return step("setup", command);
     }
 
+    /** Calls the server in each run, before the requests and without faults: to log in, or to load data. */
+    public App prepare(Step preparation) {
+        return step("prepare", preparation);
+    }
+
+    /** Runs a shell command that calls the server in each run, before the requests and without faults. */
+    public App prepare(String command) {
+        return step("prepare", command);
+    }
+
     /** Runs after each run. The test fails if it throws. */
     public App check(Step check) {
         return step("check", check);

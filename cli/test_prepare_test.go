@@ -1,0 +1,82 @@
+//go:build integration && linux
+
+package cli
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+const (
+	withToken     = `curl -s -H "Token: $(cat "$HOLDFAST_DIR/token")" localhost:$PORT`
+	logInAndStock = `curl -fsS -o "$HOLDFAST_DIR/token" localhost:$PORT/login && ` + withToken + "/stock -f"
+	stockIsLeft   = `test "$(curl -fsS localhost:$PORT/left)" -ge 0`
+)
+
+// testMembers tests members.py in a mode, after a login.
+func testMembers(t *testing.T, mode string, env []string, flags ...string) result {
+	t.Helper()
+	common := []string{"--workers", "2", "--prepare", logInAndStock, "--request", withToken + "/order"}
+	args := slices.Concat(common, flags, []string{"--", "python3", "members.py", mode})
+	return testIn(t, applications, append(needApplications(t), env...), args...)
+}
+
+func TestPrepareAndCheckCallTheService(t *testing.T) {
+	flags := []string{"--quick", "--first", "--check", stockIsLeft}
+	copied := testMembers(t, "broken", nil, flags...)
+	copied.want(t, reports.ExitViolation, "stale-read", "--prepare '").lacks(t, "receives GET /login")
+	if fresh := testMembers(t, "broken", []string{"HOLDFAST_COPIES=off"}, flags...); fresh.out != copied.out {
+		t.Errorf("with copies:\n%s\nwithout:\n%s", copied.out, fresh.out)
+	}
+	// Only what the server reads for the check shows that the workers change the checked data.
+	testMembers(t, "fixed", []string{"SHOP_PORT=3000"}, flags...).want(t, reports.ExitExpected).
+		lacks(t, "start together")
+}
+
+func TestPrepareIsTheStartingState(t *testing.T) {
+	const twice = "curl -s localhost:$PORT/login; " + logInAndStock
+	testMembers(t, "fixed", nil, "--prepare", twice, "--once", "welcome ann|sold$", "--serial", "--plan=0s,0s/1m").
+		want(t, reports.ExitExpected)
+	// The plan counts from the first request after the preparation: EXISTS, SET and GET.
+	testMembers(t, "fixed", nil, "--once", "sold$", "--fail-on=limit", "--plan=0s,6s/1m/w1/pause-after/3/9s").
+		want(t, reports.ExitViolation, "printed twice")
+}
+
+func TestCheckAfterTheLastServerHasCrashed(t *testing.T) {
+	const crash = "--plan=0s/1m/w1/crash/1s/0s"
+	const isSold = `left=$(curl -fsS localhost:$PORT/left) && ! { grep -qx sold "$HOLDFAST_DIR/responses" && [ $left != 0 ]; }`
+	testMembers(t, "fixed", nil, "--check", isSold, crash).want(t, reports.ExitExpected)
+	testMembers(t, "resets", nil, "--check", isSold, crash).want(t, reports.ExitUnknown, "changed the checked data")
+}
+
+func TestPrepareWithSeveralPrograms(t *testing.T) {
+	shop, _ := filepath.Abs(applications + "/members.py")
+	search := func(mode string) result {
+		dir := t.TempDir()
+		put(t, dir+"/Procfile", "web: python3 "+shop+" "+mode+"\nmailer: python3 "+shop+" mailer\n")
+		put(t, dir+"/holdfast.yaml", "test:\n  procfile: Procfile\n  scale: [mailer=1]\n  prepare: '"+logInAndStock+
+			"'\n  request: '"+withToken+"/order'\n  check: '"+stockIsLeft+"'\n")
+		return testIn(t, dir, needApplications(t), "--quick", "--first")
+	}
+	search("broken").want(t, reports.ExitViolation, "stale-read")
+	search("fixed").want(t, reports.ExitExpected)
+}
+
+func TestCallsThatFail(t *testing.T) {
+	for _, c := range []struct {
+		flag, command string
+		code          int
+		message       string
+	}{
+		{"--setup", "curl -s localhost:$PORT/login", reports.ExitUnknown, "--prepare, which runs"},
+		{"--prepare", "curl -fsS localhost:$PORT/stock", reports.ExitError, "--prepare failed with exit status 22"},
+		{"--prepare", "sleep 1000", reports.ExitUnknown, "--prepare has not ended"},
+		{"--check", "curl -fsS localhost:$PORT/error", reports.ExitUnknown, "which responds 500"},
+	} {
+		testMembers(t, "fixed", nil, c.flag, c.command).want(t, c.code, c.message)
+	}
+	testIn(t, applications, nil, "--prepare", "true", "--", "true").want(t, exitUsage, "add a request")
+}
