@@ -41,15 +41,26 @@ func TestPrepareIsTheStartingState(t *testing.T) {
 	testMembers(t, "fixed", nil, "--prepare", twice, "--once", "welcome ann|sold$", "--serial", "--plan=0s,0s/1m").
 		want(t, reports.ExitExpected)
 	// The plan counts from the first request after the preparation: EXISTS, SET and GET.
-	testMembers(t, "fixed", nil, "--once", "sold$", "--fail-on=limit", "--plan=0s,6s/1m/w1/pause-after/3/9s").
-		want(t, reports.ExitViolation, "printed twice")
+	testMembers(t, "fixed", nil, "--check", stockIsLeft, "--fail-on=limit", "--plan=0s,6s/1m/w1/pause-after/3/9s").
+		want(t, reports.ExitViolation, "DECRBY stock 1 -> -1")
+}
+
+func TestPrepareBeforeAColdStart(t *testing.T) {
+	testMembers(t, "fixed", nil, "--check", stockIsLeft, "--fail-on=limit", "--plan=0s,6s/1m/cold/w1/pause-after/3/9s").
+		want(t, reports.ExitViolation, "DECRBY stock 1 -> -1", "servers that start together")
 }
 
 func TestCheckAfterTheLastServerHasCrashed(t *testing.T) {
 	const crash = "--plan=0s/1m/w1/crash/1s/0s"
-	const isSold = `left=$(curl -fsS localhost:$PORT/left) && ! { grep -qx sold "$HOLDFAST_DIR/responses" && [ $left != 0 ]; }`
+	const isSold = `left=$(curl -fsS localhost:$PORT/left) && ` +
+		`! { grep -qx sold "$HOLDFAST_DIR/responses" && [ $left != 0 ]; }`
 	testMembers(t, "fixed", nil, "--check", isSold, crash).want(t, reports.ExitExpected)
-	testMembers(t, "resets", nil, "--check", isSold, crash).want(t, reports.ExitUnknown, "changed the checked data")
+	testMembers(t, "resets", nil, "--check", isSold, crash).want(t, reports.ExitUnknown, "no server was left")
+}
+
+func TestCheckAfterAFaultHasBrokenTheServer(t *testing.T) {
+	testMembers(t, "fixed", nil, "--check", stockIsLeft, "--fail-on=limit", "--plan=0s/1m/w1/pause-after/3/9s").
+		want(t, reports.ExitExpected)
 }
 
 func TestPrepareWithSeveralPrograms(t *testing.T) {

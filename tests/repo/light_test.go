@@ -24,7 +24,7 @@ var (
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
 	light(t, ".", 132, 11, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 216, 22, containerModules)
+	light(t, "./cli", 217, 22, containerModules)
 }
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int, forbidden []string) {

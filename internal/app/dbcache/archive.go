@@ -97,7 +97,8 @@ func (w *entryWriter) add(name string, content []byte) error {
 	case w.room < 0:
 		return errors.New("it is larger than the cache")
 	case w.migration.Secrets.OccursIn(content):
-		return errors.New("it contains a secret of your environment or your commands. Give the test a plain word instead")
+		return errors.New("it contains a secret of your environment or your commands. " +
+			"Give the test a plain word instead")
 	}
 	to, err := w.Create(name)
 	if err == nil {

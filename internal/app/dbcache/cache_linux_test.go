@@ -68,7 +68,8 @@ func (p *project) migrate(steps ...string) error {
 			v = versionOf(info)
 		}
 		if kind != "edit" {
-			fmt.Fprintf(&list, "%s %d %d %d %s/./%s\x00", kind, v.Inode, v.Changed, hashNames(listNames(path)), m.dir, path)
+			names := hashNames(listNames(path))
+			fmt.Fprintf(&list, "%s %d %d %d %s/./%s\x00", kind, v.Inode, v.Changed, names, m.dir, path)
 		}
 		if kind == "edit" || kind == written {
 			put(p.T, path+".next", "new")

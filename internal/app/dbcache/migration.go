@@ -64,8 +64,8 @@ func (m *Migration) portable(text string) string {
 
 // manifest describes the inputs of an entry.
 type manifest struct {
-	// Values has hashes of the command, of the conditions and of the environment variables, in that order. They may have
-	// secrets, so their hashes are salted.
+	// Values has hashes of the command, of the conditions and of the environment variables, in that order. They may
+	// have secrets, so their hashes are salted.
 	Salt   string
 	Values []map[string]string
 	// Named has the files that the patterns have matched, and Used the paths that the migration was seen to use.
@@ -77,7 +77,8 @@ func (m *Migration) hashValues(salt string) (hashed []map[string]string) {
 	for _, values := range []map[string]string{{"the command": m.Command}, m.Conditions, m.variables()} {
 		hashes := map[string]string{}
 		for name, value := range values {
-			hashes[name] = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q", salt, name, m.portable(value))))
+			salted := fmt.Appendf(nil, "%q %q %q", salt, name, m.portable(value))
+			hashes[name] = fmt.Sprintf("%.16x", sha256.Sum256(salted))
 		}
 		hashed = append(hashed, hashes)
 	}

@@ -94,7 +94,7 @@ func observeCall(sender, server *loopback) {
 		}
 		isOpen = false
 	}
-	// A server that exits closes its connections with a mutex that must not be held before the run's.
+	// A process closes its connections with a mutex held, under which the run's mutex must not be taken.
 	ended := func() {
 		mu.Lock()
 		defer mu.Unlock()
@@ -140,8 +140,8 @@ func (r *run) runCheck() (_ commandResult, firstAccess int, ok bool) {
 		r.Unknown = "the check calls the server, which " + check.trouble + ", so the check has judged nothing. " +
 			"Let it call a handler that succeeds, and judge the response itself"
 	case check.status != 0 && r.Workers > 0 && startup.affect(check.read, r.Accesses[firstAccess:]):
-		r.Unknown = "no server was left for the check after a fault, and a new one has changed the checked data while " +
-			"it started. Load that data in the setup or in " + prepareName + ", or let the check read it directly"
+		r.Unknown = "no server was left for the check after a fault, and a new one has changed the checked data " +
+			"while it started. Load that data in the setup or in --prepare, or let the check read it directly"
 	}
 	return check, firstAccess, true
 }

@@ -114,7 +114,8 @@ func (r *run) runPreparation(servers []*Client) error {
 	}
 	for _, c := range servers {
 		if c.Ended() && !c.Inconclusive() {
-			return fmt.Errorf("the server exited with status %d during %s: %s", c.wait().Status, prepareName, c.lastWords())
+			return fmt.Errorf("the server exited with status %d during %s: %s",
+				c.wait().Status, prepareName, c.lastWords())
 		}
 	}
 	r.locked(func() { r.Preparation = r.now() - began })

@@ -70,9 +70,10 @@ func TestAServerWithRequests(t *testing.T) {
 		r, request, _ := setUp(t, "linux", `printf '<%s>' "$@"; `+writesResult)
 		request.App.Worker = &Command{Shell: start}
 		request.App.Requests = []Command{{Shell: "curl h:$PORT"}, {Args: []string{"buy", "a b"}}}
+		request.App.Prepare = &Command{Shell: "log in"}
 		request.Options = map[string]any{"redis": []any{"a:1", "b:1"}}
-		wantResponse(t, r.Run(t.Context(), request), 0,
-			"<--redis=a:1><--redis=b:1><--request><curl h:$PORT><--request><buy 'a b'><--><sh><-c><"+prefix+start+">")
+		wantResponse(t, r.Run(t.Context(), request), 0, "<--redis=a:1><--redis=b:1><--prepare><log in>"+
+			"<--request><curl h:$PORT><--request><buy 'a b'><--><sh><-c><"+prefix+start+">")
 	}
 }
 

@@ -11,8 +11,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import redis
 
-db = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True)
+db = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True, socket_timeout=None)
 mode = sys.argv[1]
+# A replica does not recover from an order that has failed.
+failures: list[Exception] = []
 
 
 def stock() -> int:
@@ -35,16 +37,20 @@ def handle(path: str, token: str) -> tuple[int, str]:
         db.rpush("mail", "ann")
         print("welcome ann")
         return 200, token
+    if path == "/error" or failures:
+        return 500, "error"
     if path == "/left":
         return 200, str(stock())
-    if path == "/error":
-        return 500, "error"
     if not db.exists(f"session:{token}"):
         return 401, "log in"
     if path == "/stock":
         db.set("stock", 1)
         return 200, "stocked"
-    return order()
+    try:
+        return order()
+    except redis.RedisError as error:
+        failures.append(error)
+        return 500, "error"
 
 
 class Handler(BaseHTTPRequestHandler):
