@@ -41,7 +41,11 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	enable("outbound", f.Outbound && f.Stubs == "")
 	add("stubs", runs.Quote(f.Stubs), f.Stubs != "")
 	addHidden("migrate", f.Migrate)
+	for _, pattern := range f.MigrateInputs {
+		add("migrate-input", runs.Quote(pattern), true)
+	}
 	addHidden("setup", f.Setup)
+	addHidden("prepare", f.Prepare)
 	addHidden("request", f.Requests...)
 	addHidden("check", f.Check)
 	add("once", quoteWithout(f.Once, secrets.FindKnown(f.Once), secrets), f.Once != "") // "password: .*" has none

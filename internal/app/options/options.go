@@ -43,6 +43,8 @@ type Options struct {
 	// Setup and Check are shell commands that run before and after each run.
 	Setup string `option:"setup"`
 	Check string `option:"check" app:"Invariant"`
+	// Prepare is a shell command that calls the server in each run, before the requests do.
+	Prepare string `option:"prepare"`
 	// Once is a regular expression for text that the workers must not print twice.
 	Once string `option:"once"`
 	// Serial requires each run to agree with runs of one worker at a time. SerialIgnore has regular expressions for
@@ -54,6 +56,8 @@ type Options struct {
 	// that runs once and leaves the data from which each run starts.
 	Postgres bool   `option:"postgres"`
 	Migrate  string `option:"migrate"`
+	// MigrateInputs, if any, are the patterns of the files whose change makes Migrate run again.
+	MigrateInputs []string `option:"migrate-input"`
 	// Outbound makes holdfast answer the calls to other services. [Options.Resolve] sets it if there is a Stubs, the
 	// file with the answers.
 	Outbound bool   `option:"outbound"`

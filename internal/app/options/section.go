@@ -12,6 +12,7 @@ type Section[D ~int64] struct {
 	Requests       []string `yaml:"request"`
 	Workers        int      `yaml:"workers"`
 	Setup          string   `yaml:"setup"`
+	Prepare        string   `yaml:"prepare"`
 	Check          string   `yaml:"check"`
 	Once           string   `yaml:"once"`
 	Serial         bool     `yaml:"serial"`
@@ -21,6 +22,7 @@ type Section[D ~int64] struct {
 	Stubs          string   `yaml:"stubs"`
 	Postgres       bool     `yaml:"postgres"`
 	Migrate        string   `yaml:"migrate"`
+	MigrateInputs  []string `yaml:"migrate-input"`
 	Real           []string `yaml:"real"`
 	Redis          []string `yaml:"redis"`
 	Fenced         bool     `yaml:"fenced"`

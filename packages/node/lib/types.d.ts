@@ -102,6 +102,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   request?: Exclude<Step, string[]> | Step[]
   /** Runs before each run. */
   setup?: Step
+  /** Calls the server in each run, before the requests and without faults: to log in, or to load data. */
+  prepare?: Step
   /** Runs after each run. The test fails if it fails, throws or returns false. */
   check?: Step
   /** A regular expression. The test fails if a line of output that matches appears twice. */
@@ -113,6 +115,8 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   postgres?: boolean
   /** Runs once, and leaves the schema and the data from which each run starts. It implies postgres. */
   migrate?: Step
+  /** Patterns of the files whose change makes migrate run again. Default: all that it reads. */
+  migrateInput?: string[]
   /** The URLs of real servers that workers may reach. They are written to many times. */
   real?: string[]
   /** The addresses of further simulated Redis servers: host:port or redis:// URLs. */

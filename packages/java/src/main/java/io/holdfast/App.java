@@ -84,6 +84,11 @@ public final class App extends Options<App> {
         return step("migrate", command);
     }
 
+    /** Names the files whose change makes the migration run again. The default is all that it reads. */
+    public App migrateInput(String... patterns) {
+        return flag("migrate-input", List.of(patterns));
+    }
+
     /** Runs before each run. */
     public App setup(Step setup) {
         return step("setup", setup);
@@ -92,6 +97,16 @@ public final class App extends Options<App> {
     /** Runs a shell command before each run. */
     public App setup(String command) {
         return step("setup", command);
+    }
+
+    /** Calls the server in each run, before the requests and without faults: to log in, or to load data. */
+    public App prepare(Step preparation) {
+        return step("prepare", preparation);
+    }
+
+    /** Runs a shell command that calls the server in each run, before the requests and without faults. */
+    public App prepare(String command) {
+        return step("prepare", command);
     }
 
     /** Runs after each run. The test fails if it throws. */
