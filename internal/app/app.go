@@ -12,6 +12,7 @@
 //	serial    compares a run with runs of one worker at a time
 //	search    chooses the plans, confirms failures, and weighs the evidence for a pass
 //	copies    saves the startup of most runs, without changing them
+//	ahead     runs jobs on all cores, also before the search asks for them
 //
 // A worker is a program (package subprocess) or a Go function (package runner).
 package app
@@ -19,7 +20,11 @@ package app
 import (
 	"context"
 	"encoding/json"
+	"os"
+	"runtime"
+	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/ahead"
 	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/search"
@@ -34,15 +39,36 @@ type Execution struct {
 	// BuildOptions are passed to [Subject.Build].
 	BuildOptions json.RawMessage
 	Copies       copies.Config
+	// Log, if set, is called after each batch.
+	Log func(ahead.Entry)
 }
 
-// Runner returns the runner for a search.
+// Runner returns a runner for a search that runs only the jobs which the search has asked for.
 func (e Execution) Runner(s *search.Search) search.Runner {
-	e.Copies.Quick = s.IsQuick()
-	return copies.New(executor{e, s}, e.Copies)
+	runner, _ := e.runner(s, nil) // it has nothing to stop
+	return runner
+}
+
+// Start returns a runner for a search that also runs jobs ahead. The caller must stop it before closing the workers.
+func (e Execution) Start(s *search.Search) (_ search.Runner, stop func()) {
+	return e.runner(s, func() int64 { return ahead.AvailableMemory(os.DirFS("/")) })
+}
+
+func (e Execution) runner(s *search.Search, memory func() int64) (_ search.Runner, stop func()) {
+	limits := ahead.Config{Cores: runtime.GOMAXPROCS(0), Deadline: s.Deadline, Memory: memory}
+	if e.Engine.Command == nil { // a simulated run owns the random sources of its process
+		limits.Cores = 1
+	}
+	// The log has the forecasts on any machine. With real servers even clones do not suffice, since fresh runs use none.
+	hasSpareCore := memory != nil && limits.Cores > 1
+	e.Copies.Quick, e.Copies.LooksAhead = s.IsQuick(), (hasSpareCore || e.Log != nil) && len(s.Real) == 0
+	scheduler := ahead.New(limits)
+	return copies.New(&executor{e, s, scheduler, time.Now()}, e.Copies), scheduler.Stop
 }
 
 // Test runs a search, and returns its findings and the cases of a report.
 func Test(ctx context.Context, s search.Search, e Execution) ([]*finding.Finding, []judge.Case) {
-	return s.Run(ctx, e.Runner(&s))
+	runner, stop := e.Start(&s)
+	defer stop()
+	return s.Run(ctx, runner)
 }

@@ -68,14 +68,7 @@ func (s Subject) withinStallLimit(run func() *trace.Trace) *trace.Trace {
 func (Subject) Crashed(_ engine.Request, err error) judge.Run { return judge.Run{Error: err.Error()} }
 
 // Needs implements [engine.Subject].
-func (Subject) Needs(j store.Job) engine.Needs {
-	var m struct{ Exclusive bool }
-	_ = json.Unmarshal([]byte(j.Inline), &m) // Execute reports a malformed job
-	if m.Exclusive {
-		return engine.Needs{Program: j.Lock, Parallel: 1}
-	}
-	return engine.Needs{Program: j.Lock}
-}
+func (Subject) Needs(j store.Job) engine.Needs { return engine.Needs{Program: j.Lock} }
 
 // Reusable implements [engine.Subject].
 func (Subject) Reusable(_ store.Job, run judge.Run) bool { return run.Error == "" }

@@ -105,11 +105,15 @@ func (c *comparison) task(fresh bool, u runner.Uncopied) Task {
 	return t
 }
 
-// run executes tasks in parallel, and returns their traces with fingerprints.
+// fingerprinted is like [comparison.task], for a run whose trace is compared.
+func (c *comparison) fingerprinted(fresh bool, u runner.Uncopied) Task {
+	t := c.task(fresh, u)
+	t.Setting.Fingerprinted, t.Setting.Compared = true, true
+	return t
+}
+
+// run executes tasks in parallel.
 func (c *comparison) run(ctx context.Context, tasks ...Task) ([]*trace.Trace, error) {
-	for i := range tasks {
-		tasks[i].Setting.Fingerprinted, tasks[i].Setting.Compared = true, true
-	}
 	traces := c.runner.execute(ctx, Batch{Tasks: tasks, Profile: c.profile})
 	if slices.Contains(traces, nil) || ctx.Err() != nil {
 		return nil, search.ErrAbandoned
@@ -120,7 +124,7 @@ func (c *comparison) run(ctx context.Context, tasks ...Task) ([]*trace.Trace, er
 // equalsFresh reports whether a run with copies does what a fresh run does. What differs between
 // two fresh runs, such as the values of a database's sequence, is not compared.
 func (c *comparison) equalsFresh(ctx context.Context, u runner.Uncopied) (bool, error) {
-	freshTask, tasks := c.task(true, c.runner.uncopied), []Task{c.task(false, u)}
+	freshTask, tasks := c.fingerprinted(true, c.runner.uncopied), []Task{c.fingerprinted(false, u)}
 	if needsFresh := c.fresh == nil && c.similar == nil; needsFresh {
 		tasks = append(tasks, freshTask)
 	}

@@ -29,6 +29,10 @@ type Batch struct {
 	Profile  *facts.Profile
 	Deadline time.Time
 	Done     func()
+	// Next are the tasks that are likely to follow, the most urgent first. The executor may run them already.
+	Next []Task
+	// WarmUp, if not nil, starts the originals that many later tasks will need.
+	WarmUp *Task
 }
 
 // Executor runs tasks as they are.
@@ -60,9 +64,17 @@ type Runner struct {
 	programs []string
 	// reportedSlowStart is true once the slow start of a worker has been reported.
 	reportedSlowStart bool
+	// looksAhead is as in [Config]. forecast is the search's, and intended returns the runner's own next tasks. Both may
+	// be nil.
+	looksAhead bool
+	forecast   func() search.Forecast
+	intended   func() []Task
 }
 
-var _ search.Shortcuts = (*Runner)(nil)
+var (
+	_ search.Shortcuts  = (*Runner)(nil)
+	_ search.Forecaster = (*Runner)(nil)
+)
 
 // Config configures a [Runner].
 type Config struct {
@@ -74,13 +86,15 @@ type Config struct {
 	Cloned bool
 	// Quick repeats only a sample of the runs with stale copies.
 	Quick bool
+	// LooksAhead fills in [Batch.Next] and [Batch.WarmUp].
+	LooksAhead bool
 	// Slow, if set, is called with each reason why the runs are slower than they could be.
 	Slow func(reason string)
 }
 
 // New returns a runner that copies as much as the configuration allows.
 func New(executor Executor, c Config) *Runner {
-	r := &Runner{executor: executor, disabled: c.Disabled, isQuick: c.Quick, slow: c.Slow}
+	r := &Runner{executor: executor, disabled: c.Disabled, isQuick: c.Quick, slow: c.Slow, looksAhead: c.LooksAhead}
 	r.uncopied.Databases, r.fastForward.disabled = !c.Cloned, c.Exact
 	if c.Disabled {
 		r.uncopied = runner.NoCopies
@@ -139,7 +153,7 @@ func (r *Runner) task(j search.Job, u runner.Uncopied) Task {
 }
 
 func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {
-	traces := r.executor.Execute(ctx, b)
+	traces := r.executor.Execute(ctx, r.withNext(b))
 	for _, t := range traces {
 		r.hasCopied = r.hasCopied || (t != nil && t.Copied)
 		if t != nil && t.Slow != "" && !r.reportedSlowStart {

@@ -36,12 +36,17 @@ func hasPlainWaits(p plan.Plan) bool {
 	return !p.Ordered && !p.Shared && !p.Revisits && !p.Has(plan.ClockAhead) && !hasOutage
 }
 
-// rules returns nil if a job must be exact. Runs without faults are, because they are the evidence for all others.
-func (f *fastForward) rules(j search.Job, p *facts.Profile) *idle.Rules {
+// allows reports whether a job need not be exact. Runs without faults must, because they are the evidence for all others.
+func (f *fastForward) allows(j search.Job) bool {
 	// maxWaste bounds the runs that are made twice for a program whose waits are never the same.
 	const maxWaste = 4
 	mustBeExact := j.Fresh || j.Exact || j.Plan.IsCalm() || j.Experiment.Reverses() || !hasPlainWaits(j.Plan)
-	if mustBeExact || f.disabled || f.repeated >= f.kept+maxWaste {
+	return !mustBeExact && !f.disabled && f.repeated < f.kept+maxWaste
+}
+
+// rules returns nil if a job must be exact.
+func (f *fastForward) rules(j search.Job, p *facts.Profile) *idle.Rules {
+	if !f.allows(j) {
 		return nil
 	}
 	f.read(p)
@@ -88,6 +93,7 @@ func (r *Runner) vouch(ctx context.Context, jobs []search.Job, b Batch, traces [
 			f.collect(jobs[i].Plan, t)
 		}
 	}
+	defer r.intend(func() []Task { return f.doubtfulTasks(b.Tasks, traces) })()
 	for i := f.mostDoubtful(traces, b.Profile); i >= 0; i = f.mostDoubtful(traces, b.Profile) {
 		f.repeated++
 		b.Tasks[i].Setting.FastForward = nil

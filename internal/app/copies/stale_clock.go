@@ -142,13 +142,9 @@ func courseOf(t *trace.Trace) [sha256.Size]byte {
 // verifyStaleRuns returns [search.ErrRestart] if an old clock may have decided a run.
 func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline time.Time) error {
 	batch := Batch{Profile: p, Deadline: deadline}
-	runs, late := r.stale.runs, r.stale.late
-	if r.isQuick {
-		runs, late = r.stale.sample()
-	}
-	differing, err := r.repeat(ctx, batch, runs, func(stale plan.Plan) Task {
-		return r.clockProbe(p, stale, -clockShift).task(false, r.uncopied)
-	})
+	runs, late := r.staleSample()
+	batch.Tasks = r.shiftedTasks(p, runs)
+	differing, err := r.repeat(ctx, batch, runs)
 	if err != nil {
 		return err
 	}
@@ -161,11 +157,8 @@ func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline
 			}
 		}
 	}
-	onTime := r.uncopied
-	onTime.LateWorkers = true
-	differing, err = r.repeat(ctx, batch, late, func(stale plan.Plan) Task {
-		return r.task(search.Job{Plan: stale}, onTime)
-	})
+	batch.Tasks = r.onTimeTasks(late)
+	differing, err = r.repeat(ctx, batch, late)
 	for _, suspect := range differing {
 		if err := r.Verify(ctx, p, suspect); err != nil {
 			return err
@@ -174,16 +167,39 @@ func (r *Runner) verifyStaleRuns(ctx context.Context, p *facts.Profile, deadline
 	return err
 }
 
-// repeat runs a task for the plan of each run, and returns the plans that then take another course.
-func (r *Runner) repeat(
-	ctx context.Context, b Batch, runs []staleRun, taskFor func(plan.Plan) Task,
-) (differing []plan.Plan, _ error) {
+// staleSample returns the runs to repeat with a shifted clock, and the runs to repeat with fresh late workers.
+func (r *Runner) staleSample() (runs, late []staleRun) {
+	if r.isQuick {
+		return r.stale.sample()
+	}
+	return r.stale.runs, r.stale.late
+}
+
+func (r *Runner) shiftedTasks(p *facts.Profile, runs []staleRun) []Task {
+	return repetitions(runs, func(stale plan.Plan) Task {
+		return r.clockProbe(p, stale, -clockShift).task(false, r.uncopied)
+	})
+}
+
+func (r *Runner) onTimeTasks(runs []staleRun) []Task {
+	onTime := r.uncopied
+	onTime.LateWorkers = true
+	return repetitions(runs, func(stale plan.Plan) Task { return r.task(search.Job{Plan: stale}, onTime) })
+}
+
+// repetitions returns a task for the plan of each run.
+func repetitions(runs []staleRun, taskFor func(plan.Plan) Task) (tasks []Task) {
 	for _, run := range runs {
 		task := taskFor(run.plan)
 		task.Setting.FastForward = run.fastForward
-		b.Tasks = append(b.Tasks, task)
+		tasks = append(tasks, task)
 	}
-	for i, t := range r.executor.Execute(ctx, b) {
+	return tasks
+}
+
+// repeat runs the repetitions of some runs, and returns the plans that then take another course.
+func (r *Runner) repeat(ctx context.Context, b Batch, runs []staleRun) (differing []plan.Plan, _ error) {
+	for i, t := range r.executor.Execute(ctx, r.withNext(b)) {
 		if t == nil {
 			return nil, search.ErrAbandoned
 		}

@@ -32,6 +32,7 @@ func (r *Runner) Calibrate(ctx context.Context, p *facts.Profile, calm plan.Plan
 			onTime.plan, onTime.similar = r.alone.plan, r.alone.trace
 		}
 	}
+	defer r.intend(func() []Task { return r.lastProbe(*onTime) })()
 	probe := func(c *comparison) error {
 		if !deadline.IsZero() && !time.Now().Before(deadline) {
 			return search.ErrAbandoned
@@ -87,23 +88,30 @@ func (r *Runner) verify(ctx context.Context, c *comparison) error {
 // copy's old clock may have mattered. A signal tests the most of a copy: its handlers, its children and its exit.
 // The longest pause makes a worker start the latest, so it is compared too if a worker was stale.
 func (r *Runner) VerifyPass(ctx context.Context, p *facts.Profile, plans []plan.Plan, deadline time.Time) error {
+	defer r.intend(func() []Task { return r.passTasks(p, plans) })()
 	if err := r.verifyFastForward(ctx, p, deadline); err != nil {
 		return err
 	}
-	samples := []*plan.Plan{r.sample(plans, func(k plan.Kind) bool { return k == plan.Terminate })}
-	if samples[0] == nil || r.stale.hasWorker {
-		samples = append(samples, r.sample(plans, plan.Kind.Pauses))
-	}
-	for _, sample := range samples {
-		if sample == nil {
-			continue
-		}
-		c := &comparison{runner: r, profile: p, plan: *sample, verified: r.remainingCopies(*sample)}
+	for _, c := range r.passComparisons(p, plans) {
 		if err := r.verify(ctx, c); err != nil {
 			return err
 		}
 	}
 	return r.verifyStaleRuns(ctx, p, deadline)
+}
+
+// passComparisons returns the comparisons of [Runner.VerifyPass].
+func (r *Runner) passComparisons(p *facts.Profile, plans []plan.Plan) (all []*comparison) {
+	samples := []*plan.Plan{r.sample(plans, func(k plan.Kind) bool { return k == plan.Terminate })}
+	if samples[0] == nil || r.stale.hasWorker {
+		samples = append(samples, r.sample(plans, plan.Kind.Pauses))
+	}
+	for _, sample := range samples {
+		if sample != nil {
+			all = append(all, &comparison{runner: r, profile: p, plan: *sample, verified: r.remainingCopies(*sample)})
+		}
+	}
+	return all
 }
 
 // verifiedReplicas returns the workers of several programs that the calibration has compared with a fresh start.

@@ -16,6 +16,24 @@ type Watcher struct {
 	size  int
 }
 
+// ForRuns returns the profile without the parts that only judge a finished run. A [Watcher] reads none of them. They
+// change with each run of the calibration, whose jobs would otherwise all differ from their forecasts.
+func (p *Profile) ForRuns() *Profile {
+	q := *p
+	q.Courses, q.Guarded, q.Unguarded, q.Repeatable, q.Handovers = nil, nil, nil, nil, nil
+	q.WritesChecked, q.ShortestTime, q.Work, q.Needed, q.Undone = false, 0, 0, 0, trace.Message{}
+	q.Locks, q.Others = map[string]Lock{}, map[string]Other{}
+	for pattern, l := range p.Locks {
+		l.Releases, l.Recurrences, l.Proof, l.Guard = 0, 0, Proof{}, 0
+		l.Exclusive, l.RefusesSecond, l.Overruns = false, false, false
+		q.Locks[pattern] = l
+	}
+	for pattern, other := range p.Others {
+		q.Others[pattern] = Other{Role: other.Role}
+	}
+	return &q
+}
+
 // NewWatcher returns a watcher for one run.
 func NewWatcher(p *Profile) *Watcher { return &Watcher{Profile: p} }
 

@@ -24,6 +24,7 @@ type driver struct {
 	evidence  *evidence
 
 	observers []observer
+	outlook   outlook
 	// hasRun has the names of the plans that phases have returned, and that were run.
 	hasRun map[string]bool
 	// isPastQuick is true once a quick search has all that a pass needs.
@@ -41,16 +42,21 @@ func newDriver(ctx context.Context, s Search, runner Runner) *driver {
 	b := &budget{ctx: ctx, deadline: s.Deadline, onRun: s.Ran, onPlanned: s.Planned}
 	found, e := newFindings(s, p.learner), newEvidence(p.Workers, s.Deployment)
 	x := newExecutor(p, runner, b, e, found)
-	return &driver{
+	d := &driver{
 		program: p, budget: b, executor: x, found: found, evidence: e, hasRun: map[string]bool{},
 		confirmer: &confirmer{program: p, executor: x, budget: b, found: found, evidence: e},
 	}
+	if forecaster, ok := runner.(Forecaster); ok {
+		forecaster.Expect(d.forecast)
+	}
+	return d
 }
 
 func (d *driver) explore() error {
 	c := &calibration{
 		program: d.program, executor: d.executor, confirmer: d.confirmer, found: d.found, evidence: d.evidence,
 	}
+	d.outlook.calibration = c
 	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
 		return err
 	}
@@ -68,7 +74,10 @@ func (d *driver) run(table []row) error {
 			d.observers = append(d.observers, o)
 		}
 	}
-	for _, r := range table {
+	d.outlook.openings = map[int][]Job{}
+	defer func() { d.outlook = outlook{} }()
+	for i, r := range table {
+		d.outlook.rows, d.outlook.plans = table[i:], nil
 		d.found.isEarly = r.isEarly
 		before := d.budget.runs
 		err := d.runPhase(r)
@@ -149,25 +158,26 @@ func (d *driver) list(plans []plan.Plan) result {
 	return result{covered: judge.Coverage{Requests: len(d.program.points)}}
 }
 
-// complete follows the phases that a pass needs. It makes sure that a pass does not rest on shortcuts that change
-// the runs of some plans.
-func (d *driver) complete(plans []plan.Plan) (r result, err error) {
-	if d.evidence.problem != nil {
-		return r, nil
-	}
-	if !d.found.hasFailed() {
-		err = d.executor.verifyPass(plans)
-	}
-	r.covered.Complete = err == nil
-	return r, err
+// passCheck is the phase that follows the phases that a pass needs. It makes sure that the pass does not rest on
+// shortcuts that change the runs of some plans.
+type passCheck struct {
+	*driver
+	plans []plan.Plan
+	// isQuick is true for a quick pass. Its shortcuts are tested at once, so that further plans can use up the budget.
+	isQuick bool
 }
 
-// endQuickSearch follows the phases that a quick pass needs. The shortcuts are tested at once, so that further plans
-// can use up the budget.
-func (d *driver) endQuickSearch(plans []plan.Plan) (result, error) {
-	_, err := d.complete(plans)
-	d.isPastQuick = err == nil
-	return result{}, err
+func (c passCheck) next() (r result, err error) {
+	hasVerdict := c.evidence.problem == nil
+	if hasVerdict && !c.found.hasFailed() {
+		err = c.executor.verifyPass(c.plans)
+	}
+	if c.isQuick {
+		c.isPastQuick = err == nil
+	} else if hasVerdict {
+		r.covered.Complete = err == nil
+	}
+	return r, err
 }
 
 // mayStop reports whether a quick search has its verdict. It has not while a finding waits for later plans. The
@@ -201,6 +211,7 @@ func (d *driver) runPlans(plans []plan.Plan, q quota) error {
 			return nil
 		}
 		d.budget.announce(len(plans))
+		d.outlook.plans = plans
 		batch := plans[:min(len(plans), size, max(d.runsLeft(q), quickSampleSize))]
 		// Some old clients spin on a closed connection, which takes long to detect. So end the batch after
 		// the first plan that breaks a connection, to pay that cost only once.

@@ -92,6 +92,10 @@ type executor struct {
 	found     *findings
 	// goals has the goal of each plan with probes and without faults.
 	goals map[string]*facts.Goal
+	// wasAsked has the key of each job that the runner has got.
+	wasAsked map[string]bool
+	// hasChosenShortcuts is true from the moment at which the runner is asked to choose them.
+	hasChosenShortcuts bool
 }
 
 func newExecutor(p *program, runner Runner, b *budget, e *evidence, found *findings) *executor {
@@ -99,7 +103,18 @@ func newExecutor(p *program, runner Runner, b *budget, e *evidence, found *findi
 	if !ok {
 		shortcuts = noShortcuts{}
 	}
-	return &executor{p, runner, shortcuts, b, e, found, map[string]*facts.Goal{}}
+	return &executor{
+		program: p, runner: runner, shortcuts: shortcuts, budget: b, evidence: e, found: found,
+		goals: map[string]*facts.Goal{}, wasAsked: map[string]bool{},
+	}
+}
+
+// run passes a batch to the runner.
+func (x *executor) run(b Batch) []*trace.Trace {
+	for _, j := range b.Jobs {
+		x.wasAsked[keyOf(j)] = true
+	}
+	return x.runner.Run(x.budget.ctx, b)
 }
 
 // judge returns a run's verdict and diagnosis, using what has been learned about the program so far.
@@ -118,7 +133,7 @@ func (x *executor) runBatch(plans []plan.Plan) []*trace.Trace {
 	for _, p := range plans {
 		batch.Jobs = append(batch.Jobs, Job{Plan: p})
 	}
-	traces := x.runner.Run(x.budget.ctx, batch)
+	traces := x.run(batch)
 	for i, t := range traces {
 		x.program.log.add(batch.Jobs[i], t)
 		traces[i] = x.compare(batch.Jobs[i], t)
@@ -145,7 +160,7 @@ func (x *executor) execute(j Job) (*outcome, error) {
 	t := x.program.log.take(j)
 	isRecalled := t != nil
 	if !isRecalled {
-		t = x.runner.Run(x.budget.ctx, Batch{Jobs: []Job{j}, Profile: x.program.profile})[0]
+		t = x.run(Batch{Jobs: []Job{j}, Profile: x.program.profile})[0]
 		x.program.log.add(j, t)
 	}
 	if t == nil || x.budget.isInterrupted() {
@@ -239,6 +254,7 @@ func (x *executor) calibrateShortcuts(calm plan.Plan, deadline time.Time) error 
 	if x.program.log.isRewound() {
 		return nil
 	}
+	x.hasChosenShortcuts = true
 	return x.budget.note(x.shortcuts.Calibrate(x.budget.ctx, x.program.profile, calm, deadline))
 }
 

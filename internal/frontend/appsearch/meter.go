@@ -29,7 +29,10 @@ func Test(
 	m.shards, m.secrets = s.Shards, secret.NewRedactor(slices.Concat(s.Command, s.Real), os.Environ())
 	m.observe(&s, &e)
 	timer := time.AfterFunc(slowAfter, m.explainSlow)
-	findings, cases := s.Run(ctx, m.wrap(e.Runner(&s)))
+	defer logJobs(&e, explain)()
+	runner, stop := e.Start(&s)
+	findings, cases := s.Run(ctx, m.wrap(runner))
+	stop()
 	timer.Stop()
 	m.end(cases[0].Coverage.Unknown == search.BudgetSpent)
 	return findings, cases
@@ -107,13 +110,14 @@ func (m *meter) end(budgetSpent bool) {
 	}
 }
 
-// shortcutRunner is what [app.Execution.Runner] returns.
+// shortcutRunner is what [app.Execution.Start] returns.
 type shortcutRunner interface {
 	search.Runner
 	search.Shortcuts
+	search.Forecaster
 }
 
-// wrap returns a runner that shows its runs to the meter. It must keep the methods of [search.Shortcuts].
+// wrap returns a runner that shows its runs to the meter. It must keep the methods of a [shortcutRunner].
 func (m *meter) wrap(r search.Runner) search.Runner {
 	if full, ok := r.(shortcutRunner); ok {
 		return meteredRunner{full, m}

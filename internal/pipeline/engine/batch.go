@@ -29,19 +29,6 @@ type Batch struct {
 // RunAll executes a batch and returns one entry per job, which is nil if the job was not run.
 func (e Engine) RunAll(ctx context.Context, b Batch) []*judge.Run {
 	runs := make([]*judge.Run, len(b.Jobs))
-	e.each(ctx, b, func(i int, r *Result) { runs[i] = new(r.Run) })
-	return runs
-}
-
-// Results is like [Engine.RunAll], but keeps all that the subject returns.
-func (e Engine) Results(ctx context.Context, b Batch) []*Result {
-	results := make([]*Result, len(b.Jobs))
-	e.each(ctx, b, func(i int, r *Result) { results[i] = r })
-	return results
-}
-
-// each executes a batch, and passes the results to keep, one at a time.
-func (e Engine) each(ctx context.Context, b Batch, keep func(job int, r *Result)) {
 	order, parallel := e.schedule(b)
 	var next atomic.Int64
 	var mu sync.Mutex
@@ -55,7 +42,7 @@ func (e Engine) each(ctx context.Context, b Batch, keep func(job int, r *Result)
 				}
 				if result := e.runInBatch(ctx, b, b.Jobs[order[n]]); result != nil {
 					mu.Lock()
-					keep(order[n], result)
+					runs[order[n]] = new(result.Run)
 					if b.Done != nil {
 						b.Done(result.Run)
 					}
@@ -65,13 +52,18 @@ func (e Engine) each(ctx context.Context, b Batch, keep func(job int, r *Result)
 		})
 	}
 	workers.Wait()
+	return runs
 }
 
 func (e Engine) runInBatch(ctx context.Context, b Batch, j store.Job) *Result {
 	if b.Skip != nil && b.Skip(j) {
 		return nil
 	}
-	r := Request{Job: j, Root: b.Root, Pages: b.Pages}
+	return e.Result(ctx, Request{Job: j, Root: b.Root, Pages: b.Pages})
+}
+
+// Result is like [Engine.Run], but turns an error into a crashed run. It returns nil if ctx has prevented the run.
+func (e Engine) Result(ctx context.Context, r Request) *Result {
 	res, err := e.Run(ctx, r)
 	switch {
 	case err != nil && ctx.Err() != nil:
