@@ -36,6 +36,11 @@ type Application struct {
 	// Seeks, if not nil, is called when a process asks whether the process with an ID exists. A copy has the ID of its
 	// original, which outlives it. If the answer may therefore be wrong, Seeks returns true, and no checkpoint follows.
 	Seeks func(id int) bool
+	// Waited, if not nil, is called after a thread has first polled the clock for a millisecond or more. The ID stands
+	// for the thread and the time. KnowsWait, if not nil, is called when a copy may be beginning such a wait. If it
+	// returns true, the thread skips most of its free looks, and no checkpoint follows.
+	Waited    func(id int64, length time.Duration)
+	KnowsWait func(id int64) bool
 	// Unfinished, if not nil, receives what follows the last newline of its standard output and error.
 	Unfinished func(out, errs []byte)
 	// Refused is called when the program tries to connect to the Unix socket of another program.

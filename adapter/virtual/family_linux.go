@@ -235,6 +235,10 @@ func (p *Process) serve(m *member, q question, fd int) error {
 		if p.Application.Seeks != nil && p.Application.Seeks(int(q.a)) {
 			p.recording = nil
 		}
+	case questionHasWaited:
+		if p.Application.Waited != nil {
+			p.Application.Waited(q.a, time.Duration(q.b))
+		}
 	case questionExiting:
 		m.exiting = true
 	case questionGoRun:
@@ -269,6 +273,10 @@ func (p *Process) serveText(m *member, q question) error {
 	case questionIsLog:
 		if p.Application.IsLog != nil && p.Application.IsLog(Way(q.a), text) {
 			value = 1
+		}
+	case questionKnowsWait:
+		if p.Application.KnowsWait != nil && p.Application.KnowsWait(q.a) {
+			value, p.recording = 1, nil
 		}
 	case questionNextPort:
 		p.ephemeralPorts++

@@ -44,6 +44,8 @@ const (
 	questionWillShare    = 74 // WILL_SHARE
 	questionSeeksProcess = 75 // SEEKS_PROCESS
 	questionIsLog        = 76 // IS_LOG
+	questionKnowsWait    = 77 // KNOWS_WAIT
+	questionHasWaited    = 78 // HAS_WAITED
 )
 
 // From library/turns.h.
@@ -74,6 +76,7 @@ const (
 	obstacleOfTimer      = 6 // OF_TIMER
 	obstacleOfSignal     = 7 // OF_SIGNAL
 	obstacleOfFile       = 8 // OF_FILE
+	obstacleOfWatcher    = 9 // OF_WATCHER
 )
 
 // From library/turns.h.

@@ -12,7 +12,7 @@
 // The questions of this file. "go generate" copies the numbers to ../protocol_numbers.go.
 enum {
 	EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT, READS_CLOCK, WILL_SHARE,
-	SEEKS_PROCESS, IS_LOG,
+	SEEKS_PROCESS, IS_LOG, KNOWS_WAIT, HAS_WAITED,
 };
 
 // application reports whether this process belongs to an application in virtual time.

@@ -3,6 +3,7 @@
 //
 // Such a thread may also be computing, and must not lose a lease for that. So the price of a look is about what it
 // takes in real time, and does not grow. Only the steps do in which it is paid, because each needs the simulator.
+#include "application.h"
 #include "threads.h"
 #include <unistd.h>
 
@@ -40,9 +41,34 @@ static int64_t expected_wait(int64_t last_wait, int64_t slept) {
 	return most <= limit ? most : 0;
 }
 
+// Free looks take no virtual time, but those of a thread's first wait take much real time, and do so in every run. So
+// a copy skips most of them if a fresh start has had a long wait in the same thread and millisecond. The simulator
+// learns the length of each such wait, and repeats the run without this shortcut if the length differs.
+enum { KNOWN_ALLOWANCE = FIRST_ALLOWANCE / 200 };
+
+// A process asks only so often, because a busy runtime gets this far at many instants.
+enum { MAX_QUESTIONS = 64 };
+
+static int64_t wait_id(void) { return now / MILLISECOND << 16 | self; }
+
+// ask_if_known is called when a thread has used up the allowance of a known wait.
+static void ask_if_known(struct polling *p) {
+	static int questions;
+	int may_skip = controlled() && original_id() && !p->has_polled && questions < MAX_QUESTIONS;
+	if (!may_skip) return;
+	questions++;
+	p->is_known = ask_text(KNOWS_WAIT, wait_id(), "");
+}
+
+static int allowance_of(const struct polling *p) {
+	if (p->is_known) return KNOWN_ALLOWANCE;
+	return p->has_polled ? LATER_ALLOWANCE : FIRST_ALLOWANCE;
+}
+
 static struct polling *since_last_sleep(void) {
 	struct polling *p = &threads[self].polling;
 	if (p->instant == now) return p;
+	if (p->first_wait && p->paid >= MILLISECOND && controlled()) tell(HAS_WAITED, p->first_wait, p->paid, -1);
 	int64_t last_wait = p->paid >= MILLISECOND ? p->paid : p->last_wait;
 	int64_t expected = expected_wait(last_wait, now - p->instant);
 	*p = (struct polling){.instant = now, .has_polled = p->has_polled, .last_wait = last_wait, .expected = expected};
@@ -67,10 +93,16 @@ void note_poll(enum poll_kind kind) {
 	// A signal handler cannot wait, nor can a thread with a lent turn.
 	if (threads[self].waits || threads[self].compiles) return;
 	struct polling *p = since_last_sleep();
-	if (p->weight < (p->has_polled ? LATER_ALLOWANCE : FIRST_ALLOWANCE)) {
+	// Other looks than reads of the clock have effects of their own, so none of them is skipped.
+	int reads_clock = kind == READS_MONOTONIC || kind == READS_TIME_OF_DAY;
+	if (p->weight < allowance_of(p)) {
+		int was_below = p->weight < KNOWN_ALLOWANCE;
 		p->weight += looks[kind].weight;
+		p->has_other_looks |= !reads_clock && !was_below;
+		if (was_below && p->weight >= KNOWN_ALLOWANCE) ask_if_known(p);
 		return;
 	}
+	if (!p->has_polled && !p->has_other_looks) p->first_wait = wait_id();
 	p->has_polled = 1;
 	if (p->first_steps < FIRST_STEPS) {
 		p->first_steps++;

@@ -17,6 +17,10 @@ struct polling {
 	int has_polled; // it has used up an allowance, also before that sleep
 	// last_wait is what it paid when it last polled for long, and expected is how much of that it pays at once now.
 	int64_t last_wait, expected;
+	// first_wait identifies the thread's first wait while that lasts. is_known is true if it skips its free looks.
+	int64_t first_wait;
+	int is_known;
+	int has_other_looks; // than reads of the clock, among those that it could skip
 };
 
 struct thread {

@@ -41,6 +41,9 @@ func (l *Learner) HasClaims() bool { return len(l.profile.Claims) > 0 }
 func (l *Learner) Learn(t *trace.Trace) {
 	p := l.profile
 	p.Began, p.SetupBegan, p.Network = t.Began, t.SetupBegan, t.Network
+	if p.BusyWaits == nil {
+		p.BusyWaits = t.BusyWaits
+	}
 	if p.Workload.Serves() && worksAfterResponse(t) {
 		p.WorksAfterResponse = true
 	}

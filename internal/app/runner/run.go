@@ -95,6 +95,8 @@ type run struct {
 	pids map[string]string
 	// owners has the worker of each process ID.
 	owners map[int]int
+	// shortenedWaits are the waits whose free looks a copy has skipped, and that have not yet lasted as expected.
+	shortenedWaits []trace.BusyWait
 	// comparesClock is true if a worker has compared a time with PostgreSQL's clock.
 	comparesClock bool
 	// rowTaps are the connections whose server reports rows.
@@ -130,6 +132,7 @@ func (a *App) Run(p plan.Plan, s Setting) *trace.Trace {
 	if r.needsFreshWorkers.Load() {
 		s.Uncopied.Workers = true
 	}
+	r.checkShortenedWaits()
 	if r.changedClock && s.Shift != 0 {
 		// The next run decides whether the clock stays virtual, by dates that must be the same in all processes.
 		unshifted := s

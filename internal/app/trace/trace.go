@@ -162,6 +162,8 @@ type Copies struct {
 	// stale copy starts later than its original did, so it may remember an outdated time of day.
 	StaleWorkers []int `json:",omitempty"`
 	StaleCheck   bool  `json:",omitempty"`
+	// BusyWaits are those of the workers that have started afresh. Their copies can get through them faster.
+	BusyWaits []BusyWait `json:",omitempty"`
 	// Slow is why a worker repeats a part of its startup in every run, or "".
 	Slow string `json:",omitempty"`
 	// Fingerprint lists the run's observable effects, for comparison with another run. It is set on request.

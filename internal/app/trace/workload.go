@@ -81,6 +81,16 @@ type Calibration struct {
 	WorksAfterResponse bool `json:",omitempty"`
 	// Silence is how long a service must make no request for a run to end. 0 means [DefaultSilence].
 	Silence time.Duration `json:",omitempty"`
+	// BusyWaits are those of the first run that has had any.
+	BusyWaits []BusyWait `json:",omitempty"`
+}
+
+// BusyWait is a thread's first long wait without sleeping, in which it has polled the clock.
+type BusyWait struct {
+	// Host is the name of the replica, and ID stands for the thread and the time.
+	Host   string
+	ID     int64
+	Length time.Duration
 }
 
 // Network is what a run finds out about the program's connections only when it is too late. The run is then repeated.
