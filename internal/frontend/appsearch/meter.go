@@ -3,6 +3,7 @@ package appsearch
 import (
 	"context"
 	"os"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -24,7 +25,7 @@ const slowAfter = 40 * time.Second
 func Test(
 	ctx context.Context, s search.Search, e app.Execution, explain func(string),
 ) ([]*finding.Finding, []judge.Case) {
-	m := &meter{explain: explain, began: time.Now()}
+	m := &meter{explain: explain, began: time.Now(), cores: runtime.GOMAXPROCS(0)}
 	m.options, m.copiesOff = s.Options, e.Copies.Disabled
 	m.shards, m.secrets = s.Shards, secret.NewRedactor(slices.Concat(s.Command, s.Real), os.Environ())
 	m.observe(&s, &e)
@@ -42,12 +43,15 @@ func Test(
 type meter struct {
 	explain func(string)
 	began   time.Time
+	cores   int
 	secrets secret.Redactor
 
 	mu sync.Mutex
 	pace
 	// explained is true once the search has been slow, and ended once it is over.
 	explained, ended bool
+	// hasNamedFiles is true once the data files that keep the search on one core have been named.
+	hasNamedFiles bool
 }
 
 func (m *meter) locked(f func()) {
@@ -137,6 +141,16 @@ func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	return traces
 }
 
+// explainFiles names the data files that keep the other cores idle. It waits for the first batch that could use them,
+// because the first runs may only have filled a cache. The caller holds the mutex.
+func (m *meter) explainFiles(b search.Batch) {
+	couldBeParallel := len(b.Jobs) > 1 && m.cores > 1 && !m.inProcess
+	if couldBeParallel && len(m.files) > 0 && !m.hasNamedFiles {
+		m.hasNamedFiles = true
+		m.explain(m.describeFiles())
+	}
+}
+
 // add notes the runs of a batch.
 func (m *meter) add(b search.Batch, traces []*trace.Trace) {
 	m.mu.Lock()
@@ -145,6 +159,7 @@ func (m *meter) add(b search.Batch, traces []*trace.Trace) {
 	for _, name := range b.Profile.Files {
 		m.files = append(m.files, m.secrets.Redact(name))
 	}
+	m.explainFiles(b)
 	for i, t := range traces {
 		// A run without workers only tries the check, and one that locates requests has slow hooks.
 		if t == nil || t.Workers == 0 || b.Jobs[i].Locate {

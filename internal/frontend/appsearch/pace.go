@@ -181,8 +181,8 @@ func (p *pace) describeFiles() string {
 	if more := len(p.files) - maxNamed; more > 0 {
 		names += " and " + text.Count(more, "more file")
 	}
-	return "runs are sequential, because the workers write " + names +
-		". Keep data in $HOLDFAST_DIR, and log to standard output"
+	return "runs are sequential, because the workers write " + names + ". Keep data in $HOLDFAST_DIR, which each " +
+		"run has for itself, and create it there with --setup. Log to standard output"
 }
 
 // remedies returns the options that would shorten this search.

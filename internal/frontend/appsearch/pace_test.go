@@ -134,3 +134,20 @@ func TestTheRestTakesAsLongAsTheFaultsSoFar(t *testing.T) {
 		}
 	})
 }
+
+func TestADataFileIsNamedOnceIfItKeepsCoresIdle(t *testing.T) {
+	for cores, want := range map[int]int{1: 0, 2: 1} {
+		var printed []string
+		m := &meter{explain: func(text string) { printed = append(printed, text) }, cores: cores}
+		profile := facts.NewProfile(nil, nil)
+		profile.Files = []string{"cache"}
+		m.add(search.Batch{Jobs: make([]search.Job, 1), Profile: profile}, nil)
+		profile.Files = []string{"app.db"}
+		for range 2 {
+			m.add(search.Batch{Jobs: make([]search.Job, 4), Profile: profile}, nil)
+		}
+		if len(printed) != want || strings.Count(strings.Join(printed, ""), "app.db") != want {
+			t.Errorf("with %d cores it printed %q", cores, printed)
+		}
+	}
+}
