@@ -166,7 +166,9 @@ func (e Engine) call(ctx context.Context, r Request) (res Result, reused bool, e
 	if err == nil && len(reply.HistoryFile) > 0 {
 		res.Recorded, err = history.ReadAll(bytes.NewReader(reply.HistoryFile))
 	}
-	if err == nil && e.Subject.Reusable(r.Job, res.Run) && !e.Workers.needsFreshProcess(res, reused) && e.Workers.tainted.Load() < maxTainted {
+	isIntact := err == nil && ctx.Err() == nil // an interrupted worker would cut every further run short
+	isUntainted := !e.Workers.needsFreshProcess(res, reused) && e.Workers.tainted.Load() < maxTainted
+	if isIntact && isUntainted && e.Subject.Reusable(r.Job, res.Run) {
 		e.Workers.Put(w)
 		return res, reused, nil
 	}
