@@ -12,23 +12,25 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/app/ahead"
 	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/golden"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/tests/internal/criticalpath"
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
 const (
 	countsFile   = "testdata/costs/counts.txt"
-	countsHeader = "program  search   runs  hand-overs  starts\n"
+	countsHeader = "program  search   runs  hand-overs  starts  steps\n"
 )
 
-// counts are the runs, hand-overs and starts of a search.
-type counts [3]int64
+// counts are the runs, hand-overs, starts and serial steps of a search.
+type counts [4]int64
 
-var countNames = [3]string{"runs", "hand-overs", "starts"}
+var countNames = [4]string{"runs", "hand-overs", "starts", "serial steps"}
 
 // countedPass is a row of the table.
 type countedPass struct {
@@ -95,12 +97,17 @@ func (c countedPass) measure(t *testing.T) (got counts) {
 		s.Shard, s.Shards, s.Workers, s.Orders = 1, c.shards, 2, options.NoOrders
 	}
 	dir := t.TempDir()
-	r := run(t, s, newRunner(t, c.pair, &s, copies.Config{}, append(c.env, tallyVariable+"="+dir)...))
+	execution := newExecution(t, c.pair, &s, copies.Config{}, append(c.env, tallyVariable+"="+dir)...)
+	var log []ahead.Entry
+	execution.Log = func(e ahead.Entry) { log = append(log, e) }
+	r := run(t, s, execution.Runner(&s))
 	if r.report.ExitCode != judge.ExitExpected {
 		t.Fatalf("exit code %d with %v: %+v", r.report.ExitCode, r.findings, r.report.NotTested)
 	}
 	got[0] = int64(r.report.Cases[0].Searched)
 	got[1], got[2] = readTally(t, dir)
+	got[3] = int64(criticalpath.Steps(log))
+	t.Log("serial steps if nothing runs ahead:", criticalpath.Steps(criticalpath.WithoutForecasts(log)))
 	if slices.Contains(got[:], 0) {
 		t.Fatalf("nothing was counted: %v", got)
 	}
@@ -145,7 +152,7 @@ func TestCounts(t *testing.T) {
 	for _, c := range countedPasses(t) {
 		var want counts
 		_, row, _ := strings.Cut(string(stored), c.label())
-		if _, err := fmt.Sscan(row, &want[0], &want[1], &want[2]); err != nil && !golden.Updating() {
+		if _, err := fmt.Sscan(row, &want[0], &want[1], &want[2], &want[3]); err != nil && !golden.Updating() {
 			t.Fatalf("%s has no row %q: %v", countsFile, c.label(), err)
 		}
 		got := want
@@ -158,7 +165,7 @@ func TestCounts(t *testing.T) {
 				}
 			}
 		})
-		table += fmt.Sprintf("%s  %6d  %10d  %6d\n", c.label(), got[0], got[1], got[2])
+		table += fmt.Sprintf("%s  %6d  %10d  %6d  %5d\n", c.label(), got[0], got[1], got[2], got[3])
 	}
 	if golden.Updating() {
 		if err := os.WriteFile(countsFile, []byte(table), 0o644); err != nil {

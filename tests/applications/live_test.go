@@ -114,6 +114,12 @@ func searchLive(t *testing.T, p incidents.Pair, command []string, env ...string)
 // newRunner starts the servers of a pair, adds them to its search, and returns the search's runner.
 func newRunner(t *testing.T, p incidents.Pair, s *search.Search, c copies.Config, more ...string) search.Runner {
 	t.Helper()
+	return newExecution(t, p, s, c, more...).Runner(s)
+}
+
+// newExecution is like [newRunner], but returns how the runs are executed.
+func newExecution(t *testing.T, p incidents.Pair, s *search.Search, c copies.Config, more ...string) app.Execution {
+	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -133,7 +139,7 @@ func newRunner(t *testing.T, p incidents.Pair, s *search.Search, c copies.Config
 		return cmd
 	}}
 	t.Cleanup(execution.Engine.Workers.Close)
-	return execution.Runner(s)
+	return execution
 }
 
 // wantSameVerdict compares an answer with the known answer, apart from the texts that quote a run.

@@ -36,7 +36,8 @@ func hasPlainWaits(p plan.Plan) bool {
 	return !p.Ordered && !p.Shared && !p.Revisits && !p.Has(plan.ClockAhead) && !hasOutage
 }
 
-// allows reports whether a job need not be exact. Runs without faults must, because they are the evidence for all others.
+// allows reports whether a job may be fast-forwarded. Runs without faults are exact, because they are the evidence for
+// all others.
 func (f *fastForward) allows(j search.Job) bool {
 	// maxWaste bounds the runs that are made twice for a program whose waits are never the same.
 	const maxWaste = 4

@@ -27,14 +27,16 @@ import (
 )
 
 // TestCases searches programs whose runs are written down. testdata/README.md describes the format.
-func TestCases(t *testing.T) {
+func TestCases(t *testing.T) { walkCases(t, func(r *runner) search.Runner { return r }) }
+
+func walkCases(t *testing.T, wrap func(*runner) search.Runner) {
 	textcase.Walk(t, "testdata/cases", func(t *testing.T) func(*datadriven.TestData) ([]string, error) {
 		var current *program
 		return func(d *datadriven.TestData) (_ []string, err error) {
 			head, runs := splitRuns(d.Input)
 			switch {
 			case d.Cmd == "program":
-				current = &program{runs: runs, traces: map[string]*trace.Trace{}}
+				current = &program{runs: runs, traces: map[string]*trace.Trace{}, wrap: wrap}
 				current.Program, err = textcase.ReadProgram(head)
 				return nil, err
 			case d.Cmd != "search", current == nil:
@@ -61,6 +63,7 @@ type program struct {
 	*textcase.Program
 	runs   map[string]string
 	traces map[string]*trace.Trace
+	wrap   func(*runner) search.Runner
 }
 
 // search returns the answer to a case.
@@ -80,7 +83,7 @@ func (p *program) search(ctx context.Context, args []datadriven.CmdArg, head str
 	var failures []*finding.Finding
 	s.Replay = func(p *plan.Plan) string { return fmt.Sprint(p) }
 	s.Found = func(f *finding.Finding) { failures = append(failures, f) }
-	found, cases := s.Run(ctx, r)
+	found, cases := s.Run(ctx, p.wrap(r))
 	verdict := "pass"
 	if slices.ContainsFunc(failures, func(f *finding.Finding) bool { return !f.IsSuspicion }) {
 		verdict = "fail"

@@ -168,14 +168,15 @@ type passCheck struct {
 }
 
 func (c passCheck) next() (r result, err error) {
-	hasVerdict := c.evidence.problem == nil
-	if hasVerdict && !c.found.hasFailed() {
-		err = c.executor.verifyPass(c.plans)
+	if c.evidence.problem == nil {
+		if !c.found.hasFailed() {
+			err = c.executor.verifyPass(c.plans)
+		}
+		r.covered.Complete = err == nil
 	}
 	if c.isQuick {
 		c.isPastQuick = err == nil
-	} else if hasVerdict {
-		r.covered.Complete = err == nil
+		return result{}, err
 	}
 	return r, err
 }

@@ -169,8 +169,8 @@ func (d *driver) ordersWithin(limit int) *orderRuns {
 	return &orderRuns{program: d.program, lab: d, budget: d.budget, found: d.found, limit: limit}
 }
 
-// dryRun returns a driver that lists the jobs which it is asked to run, and then fails as if it were interrupted. It has
-// its own copy of what a phase may change before its first run.
+// dryRun returns a driver that lists the jobs which it is asked to run, and then fails as if it were interrupted. It
+// has its own copy of what a phase may change before its first run.
 func (d *driver) dryRun() (*driver, *[]Job) {
 	p, n := *d.program, *d.program.planner
 	n.requestTimes = maps.Clone(n.requestTimes)
