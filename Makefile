@@ -80,7 +80,7 @@ check-tools: ## the quick tests of the module ./tools, which take long to compil
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
-bench-searches: ## quick and full searches beside those of c4b24ad1; a round takes half an hour
+bench-searches: ## quick and full searches beside those of 598770d8; a round takes half an hour
 	$(GO) test -tags long -run '^$$' -bench 'Searches/$(SEARCHES)' -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused

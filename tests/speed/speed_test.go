@@ -21,7 +21,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
-var base = flag.String("base", "c4b24ad1", "revision to compare with")
+var base = flag.String("base", "598770d8", "revision to compare with")
 
 var root, _ = filepath.Abs("../..")
 
@@ -31,40 +31,38 @@ type search struct {
 	args      []string
 	// codes are the exit codes of a search that has done its work.
 	codes []int
-	// isQuick is true if only the current commit runs the search. Its baseline is the full pass.
-	isQuick bool
 }
 
-// BenchmarkSearches runs each search with both commits in turn, so that a change in the machine's
-// speed affects both. An iteration is one round. The names are PROGRAM/finding, PROGRAM/full and PROGRAM/quick, and
-// PROGRAM/explore for a lock.
+// BenchmarkSearches has the names PROGRAM/finding, PROGRAM/full and PROGRAM/quick, and PROGRAM/explore for a lock.
 func BenchmarkSearches(b *testing.B) {
-	install(b)
+	install(b, "java", "queues", "incidents", "services")
+	compare(b, searches(b))
+}
+
+// compare runs each search with both commits in turn, so that a change in the machine's speed affects both. An
+// iteration is one round.
+func compare(b *testing.B, all []search) {
 	sources := b.TempDir()
 	if err := release.Extract(root, *base, sources); err != nil {
 		b.Fatal(err)
 	}
 	before, now := build(b, sources), build(b, root)
-	for _, s := range searches(b) {
+	for _, s := range all {
 		b.Run(s.name, func(b *testing.B) {
 			var earlier, current totals
 			for b.Loop() {
-				if !s.isQuick {
-					earlier.add(b, s, before)
-				}
+				earlier.add(b, s, before)
 				current.add(b, s, now)
 			}
 			b.ReportMetric(0, "ns/op")
-			if !s.isQuick {
-				earlier.report(b, "base-")
-			}
+			earlier.report(b, "base-")
 			current.report(b, "")
 		})
 	}
 }
 
-func install(b *testing.B) {
-	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), "java", "queues", "incidents", "services")
+func install(b *testing.B, libraries ...string) {
+	cmd := exec.Command(filepath.Join(root, "scripts/install-adapters.sh"), libraries...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
@@ -125,14 +123,19 @@ func invoices(mode string, flags ...string) known.App {
 
 // application returns the searches to the first finding, to a pass and to a quick pass.
 func application(name string, broken, fixed known.App) []search {
-	args := func(a known.App, flags ...string) []string {
-		return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
-	}
 	return []search{
-		{name + "/finding", broken.Dir, args(broken, "--first"), []int{reports.ExitViolation}, false},
-		{name + "/full", fixed.Dir, args(fixed), []int{reports.ExitExpected}, false},
-		{name + "/quick", fixed.Dir, args(fixed, "--quick"), []int{reports.ExitExpected}, true},
+		{name + "/finding", broken.Dir, testArgs(broken, "--first"), []int{reports.ExitViolation}},
+		{name + "/full", fixed.Dir, testArgs(fixed), []int{reports.ExitExpected}},
+		quickPass(name, fixed),
 	}
+}
+
+func quickPass(name string, fixed known.App) search {
+	return search{name + "/quick", fixed.Dir, testArgs(fixed, "--quick"), []int{reports.ExitExpected}}
+}
+
+func testArgs(a known.App, flags ...string) []string {
+	return slices.Concat([]string{"test", "--quiet", "--out", ""}, a.Flags, flags, []string{"--"}, a.Command)
 }
 
 // lock returns the search of a library's lock, which runs to its end whatever it finds.
