@@ -59,7 +59,7 @@ func (e Execution) runner(s *search.Search, memory func() int64) (_ search.Runne
 	if e.Engine.Command == nil { // a simulated run owns the random sources of its process
 		limits.Cores = 1
 	}
-	// The log has the forecasts on any machine. With real servers even clones do not suffice, since fresh runs use none.
+	// A log has the forecasts on any machine. Nothing runs ahead with real servers, since fresh runs use no clone.
 	hasSpareCore := memory != nil && limits.Cores > 1
 	e.Copies.Quick, e.Copies.LooksAhead = s.IsQuick(), (hasSpareCore || e.Log != nil) && len(s.Real) == 0
 	scheduler := ahead.New(limits)

@@ -38,7 +38,8 @@ var stages = []struct{ name, imports string }{
 	{"serial", "format plan trace facts"},
 	{"search", "format orders outbound deployment plan options trace facts causes finding serial"},
 	{"copies", "plan trace idle runner facts search"},
-	{".", "trace runner facts finding search copies"},
+	{"ahead", "trace"},
+	{".", "trace runner facts finding search copies ahead"},
 }
 
 // stageOf returns the name of a directory in the table of stages.

@@ -134,7 +134,8 @@ func (s *Scheduler) Run(ctx context.Context, b Batch) []*trace.Trace {
 		if sharesFile || hasFailedAhead {
 			t = s.repeat(ctx, r.Job, b.Deadline)
 		}
-		if traces[i] = t; t != nil && b.Done != nil {
+		traces[i] = t
+		if t != nil && b.Done != nil {
 			b.Done()
 		}
 	}

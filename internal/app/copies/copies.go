@@ -64,8 +64,8 @@ type Runner struct {
 	programs []string
 	// reportedSlowStart is true once the slow start of a worker has been reported.
 	reportedSlowStart bool
-	// looksAhead is as in [Config]. forecast is the search's, and intended returns the runner's own next tasks. Both may
-	// be nil.
+	// looksAhead is as in [Config]. forecast is the search's, and intended returns the runner's own next tasks. Both
+	// may be nil.
 	looksAhead bool
 	forecast   func() search.Forecast
 	intended   func() []Task
