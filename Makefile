@@ -14,7 +14,7 @@ PACKAGES ?= ./...
 IN_MODULES = ./scripts/in-modules.sh '$(PACKAGES)'
 # The packages with concurrent code of their own. Others show the race detector nothing new.
 RACED = ./internal/pipeline/engine ./internal/pipeline/pool ./harness/play ./harness/simulator ./cluster/sim \
-	./cluster/process/proxies ./internal/app ./internal/app/runner ./internal/app/backend ./serve
+	./cluster/process/proxies ./internal/app ./internal/app/ahead ./internal/app/runner ./internal/app/backend ./serve
 # How often bench-searches runs each search.
 ROUNDS ?= 1
 # The searches that it runs, as regular expressions for PROGRAM/SEARCH, such as (python|node)/(quick|full).
@@ -80,7 +80,7 @@ check-tools: ## the quick tests of the module ./tools, which take long to compil
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
-bench-searches: ## quick and full searches beside those of c4b24ad1; a round takes half an hour
+bench-searches: ## quick and full searches beside those of 598770d8; a round takes half an hour
 	$(GO) test -tags long -run '^$$' -bench 'Searches/$(SEARCHES)' -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused

@@ -3,6 +3,7 @@ package appsearch
 import (
 	"context"
 	"os"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -24,12 +25,15 @@ const slowAfter = 40 * time.Second
 func Test(
 	ctx context.Context, s search.Search, e app.Execution, explain func(string),
 ) ([]*finding.Finding, []judge.Case) {
-	m := &meter{explain: explain, began: time.Now()}
+	m := &meter{explain: explain, began: time.Now(), cores: runtime.GOMAXPROCS(0)}
 	m.options, m.copiesOff = s.Options, e.Copies.Disabled
 	m.shards, m.secrets = s.Shards, secret.NewRedactor(slices.Concat(s.Command, s.Real), os.Environ())
 	m.observe(&s, &e)
 	timer := time.AfterFunc(slowAfter, m.explainSlow)
-	findings, cases := s.Run(ctx, m.wrap(e.Runner(&s)))
+	defer logJobs(&e, explain)()
+	runner, stop := e.Start(&s)
+	findings, cases := s.Run(ctx, m.wrap(runner))
+	stop()
 	timer.Stop()
 	m.end(cases[0].Coverage.Unknown == search.BudgetSpent)
 	return findings, cases
@@ -39,12 +43,15 @@ func Test(
 type meter struct {
 	explain func(string)
 	began   time.Time
+	cores   int
 	secrets secret.Redactor
 
 	mu sync.Mutex
 	pace
 	// explained is true once the search has been slow, and ended once it is over.
 	explained, ended bool
+	// hasNamedFiles is true once the data files that keep the search on one core have been named.
+	hasNamedFiles bool
 }
 
 func (m *meter) locked(f func()) {
@@ -107,13 +114,14 @@ func (m *meter) end(budgetSpent bool) {
 	}
 }
 
-// shortcutRunner is what [app.Execution.Runner] returns.
+// shortcutRunner is what [app.Execution.Start] returns.
 type shortcutRunner interface {
 	search.Runner
 	search.Shortcuts
+	search.Forecaster
 }
 
-// wrap returns a runner that shows its runs to the meter. It must keep the methods of [search.Shortcuts].
+// wrap returns a runner that shows its runs to the meter. It must keep the methods of a [shortcutRunner].
 func (m *meter) wrap(r search.Runner) search.Runner {
 	if full, ok := r.(shortcutRunner); ok {
 		return meteredRunner{full, m}
@@ -133,6 +141,16 @@ func (r meteredRunner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	return traces
 }
 
+// explainFiles names the data files that keep the other cores idle. It waits for the first batch that could use them,
+// because the first runs may only have filled a cache. The caller holds the mutex.
+func (m *meter) explainFiles(b search.Batch) {
+	couldBeParallel := len(b.Jobs) > 1 && m.cores > 1 && !m.inProcess
+	if couldBeParallel && len(m.files) > 0 && !m.hasNamedFiles {
+		m.hasNamedFiles = true
+		m.explain(m.describeFiles())
+	}
+}
+
 // add notes the runs of a batch.
 func (m *meter) add(b search.Batch, traces []*trace.Trace) {
 	m.mu.Lock()
@@ -141,6 +159,7 @@ func (m *meter) add(b search.Batch, traces []*trace.Trace) {
 	for _, name := range b.Profile.Files {
 		m.files = append(m.files, m.secrets.Redact(name))
 	}
+	m.explainFiles(b)
 	for i, t := range traces {
 		// A run without workers only tries the check, and one that locates requests has slow hooks.
 		if t == nil || t.Workers == 0 || b.Jobs[i].Locate {
