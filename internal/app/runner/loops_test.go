@@ -129,7 +129,7 @@ func TestAnExceptionHasTheInnermostLineOfTheUsersCode(t *testing.T) {
 func TestAResponseHasTheStartOfItsBodyWithoutSecrets(t *testing.T) {
 	for want, parts := range map[string][]string{
 		`{"error": "wrong key ***"}`:    {"{\"error\":\n  \"wrong key " + password[:3], password[3:] + `"}`},
-		"Not Found No such order.":      {"<!doctype html><title>Not Found</title><style>p {}</style><p>No such order."},
+		"Not Found No such order.":      {"<html><title>Not Found</title><style>p {}</style><p>No such order."},
 		strings.Repeat("x", 158) + "..": {strings.Repeat("x", 10_000)},
 		"(a body that is not text)":     {"\x1f\x8b\x08\x00"},
 		"":                              nil,

@@ -20,7 +20,7 @@ func TestTimelineOfAServiceBeginsWithARequest(t *testing.T) {
 		{Caller: w1, Kind: trace.Received, Shown: "receives POST /"},
 		{Caller: w1, Kind: trace.Output, Shown: "done"},
 	}}
-	steps := Run{facts.Examine(recorded, &facts.Profile{}), causes.Evidence{Culprit: -1}}.Timeline()
+	steps := withoutCause(recorded).Timeline()
 	if len(steps) != 2 || steps[0].What != "receives POST /" {
 		t.Errorf("the timeline is %+v", steps)
 	}
@@ -35,7 +35,7 @@ func TestATimelineThatIsCutReachesTheDamage(t *testing.T) {
 	recorded.Invariant = trace.Invariant{Broken: "paid twice", Repeated: -1}
 	damage := &recorded.Events[len(recorded.Events)-2]
 	damage.Write, damage.Checked, damage.Shown = true, true, "INSERT"
-	diagram := Run{facts.Examine(recorded, &facts.Profile{}), causes.Evidence{Culprit: -1}}.Diagrams().Timeline
+	diagram := withoutCause(recorded).Diagrams().Timeline
 	if last := diagram.Events[len(diagram.Events)-1]; last.What != "INSERT" || diagram.Omitted != 9 {
 		t.Errorf("the timeline ends with %+v, and omits %d steps", last, diagram.Omitted)
 	}
@@ -80,10 +80,14 @@ func TestScheduleHasNoAccessLog(t *testing.T) {
 			{Caller: w1, Kind: trace.Redis, Request: 1, Shown: "SET lock"},
 			{Caller: w1, Kind: trace.Output, Op: trace.Op{Outcome: outcome}, Shown: "POST /seats/7"},
 		}}
-		run := Run{facts.Examine(recorded, &facts.Profile{}), causes.Evidence{Culprit: -1}}
+		run := withoutCause(recorded)
 		run.Holds = []*facts.Hold{{Worker: 1, End: -1, To: trace.Forever}}
 		if steps := run.Schedule(); (len(steps) == 2) != isShown || len(run.Timeline()) != 2 {
 			t.Errorf("the schedule is %+v, and the timeline %+v", steps, run.Timeline())
 		}
 	}
+}
+
+func withoutCause(recorded *trace.Trace) Run {
+	return Run{Facts: facts.Examine(recorded, &facts.Profile{}), Evidence: causes.Evidence{Culprit: -1}}
 }

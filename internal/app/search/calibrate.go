@@ -264,8 +264,8 @@ func (c *calibration) runTogether() (result, error) {
 	return result{}, nil
 }
 
-// needsMeeting reports whether a calm plan is to be run. A search tries the variants of a meeting for the bugs that they
-// may show, whereas a replay needs only what the meetings show about the locks.
+// needsMeeting reports whether a calm plan is to be run. A search tries the variants of a meeting for the bugs that
+// they may show, whereas a replay needs only what the meetings show about the locks.
 func (c *calibration) needsMeeting(p plan.Plan) bool {
 	isVariant := p.Shared || (p.Commands != nil && len(p.Starts) > 1)
 	return c.Only == nil || !isVariant

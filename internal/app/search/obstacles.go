@@ -86,7 +86,7 @@ func holdsInVain(f *facts.Facts) bool {
 	return !f.AnyHold(func(h *facts.Hold) bool { return h.Ending != facts.Released || h.To-h.From > briefHold })
 }
 
-// explainObstacle returns the reason for the obstacle of the first runs. The report's overview of the run has the others.
+// explainObstacle returns the reason for the first obstacle. The report's overview of the run shows any others.
 func (c *calibration) explainObstacle() (result, error) {
 	r, err := c.requireStubs()
 	if err != nil {
