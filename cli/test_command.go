@@ -226,9 +226,7 @@ func announceCalmRuns(s *search.Search, bar *progress) {
 			show("  " + line)
 		}
 	}
-	s.Broken = func(workers int, message string) {
-		show(fmt.Sprintf("holdfast: confirming that %d workers break the invariant without a fault: %s", workers, message))
-	}
+	s.Broken = func(message string) { show("holdfast: confirming a failure without any fault: " + message) }
 }
 
 // testWorkerVerb is the hidden command of the processes that execute an application's runs.

@@ -27,7 +27,7 @@ func endsWithStatement(f *facts.Facts) *Evidence {
 			continue
 		}
 		rival := f.FindHold(func(other *facts.Hold) bool {
-			isInBetween := other.From >= h.From && other.From < f.Events[write].At
+			isInBetween := other.From >= h.From && other.From < f.Events[write].End()
 			return other.SameLock(h) && other.Worker != h.Worker && isInBetween
 		})
 		const summary = "w%d took %s outside a transaction, so it ended at once. w%d %s before w%d's write%s."

@@ -49,6 +49,8 @@ type Client struct {
 	processes int
 	log       commandLog
 	quotation quotation
+	// frame is the innermost line of the user's code in the stack trace that is being printed, or "".
+	frame string
 	// unfinishedOut and unfinishedErr are the text after the last newline of standard output and error.
 	unfinishedOut, unfinishedErr []byte
 	// errorPages has the responses with a server error that a request command has got.

@@ -34,29 +34,46 @@ func (r *run) locateExceptions() {
 	}
 }
 
-// thrownAt returns the innermost line of the user's code in the stack trace around a message, or "".
-func thrownAt(lines []printedLine, message int) string {
-	if line := findFrame(lines, message, -1, pythonFrame); line != "" {
-		return line
+// noteFrame follows the frames of Python's stack traces in all that an actor prints, also in the lines that are left
+// out as quotations of the source.
+func (c *Client) noteFrame(line string) {
+	if frame := usersFrame(pythonFrame, withoutEscapes(line)); frame != "" {
+		c.run.locked(func() { c.frame = frame })
 	}
-	return findFrame(lines, message, +1, laterFrame)
 }
 
-// findFrame goes through the indented lines next to a message in one direction, up to the first frame of the user's.
-func findFrame(lines []printedLine, message, step int, frame *regexp.Regexp) string {
-	for i := message + step; i >= 0 && i < len(lines); i += step {
-		text := withoutEscapes(lines[i].text)
-		if lines[i].client != lines[message].client {
+// thrownAt returns the innermost line of the user's code in the stack trace around a message, or "".
+func thrownAt(lines []printedLine, message int) string {
+	if frame := lines[message].frame; frame != "" {
+		return frame
+	}
+	for _, line := range lines[message+1:] {
+		if line.client != lines[message].client {
 			continue
 		}
-		if strings.TrimLeft(text, " \t") == text {
+		text := withoutEscapes(line.text)
+		if !isPartOfStackTrace(text) {
 			break
 		}
-		if m := frame.FindStringSubmatch(text); m != nil && !libraryFrame.MatchString(text) {
-			return relativePath(m[1]) + ":" + m[2]
+		if frame := usersFrame(laterFrame, text); frame != "" {
+			return frame
 		}
 	}
 	return ""
+}
+
+func isPartOfStackTrace(line string) bool { return strings.TrimLeft(line, " \t") != line }
+
+// usersFrame returns the source line that a printed line names, or "" unless that is a frame of the user's code.
+func usersFrame(frame *regexp.Regexp, line string) string {
+	if !isPartOfStackTrace(line) {
+		return ""
+	}
+	m := frame.FindStringSubmatch(line)
+	if m == nil || libraryFrame.MatchString(line) {
+		return ""
+	}
+	return relativePath(m[1]) + ":" + m[2]
 }
 
 // relativePath returns a path as it is seen from the working directory, or only its last element if it is elsewhere.

@@ -17,6 +17,8 @@ import (
 func printPythonTrace(c *runner.Client) {
 	dir, _ := os.Getwd()
 	c.PrintError("Traceback (most recent call last):")
+	c.PrintError(`  File "` + dir + `/main.py", line 54, in <module>`)
+	c.PrintError("    consume()")
 	c.PrintError(`  File "` + dir + `/shop/jobs.py", line 22, in consume`)
 	c.PrintError("    service.add(order)")
 	c.PrintError(`  File "` + dir + `/.venv/lib/python3.11/site-packages/redis/client.py", line 9, in add`)

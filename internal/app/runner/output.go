@@ -21,6 +21,8 @@ type printedLine struct {
 	event int
 	// isCall is true if the line stands for a call that has taken effect. The event is then its request.
 	isCall bool
+	// frame is the innermost line of the user's code in the stack trace that this line ends, or "".
+	frame string
 }
 
 // printedLines returns the lines so far. The caller must not change them.
@@ -46,6 +48,7 @@ func (c *Client) Print(line string) {
 	if c.Worker == 0 || c.assists {
 		c.printForCommand(line)
 	} else if !c.Ended() && !c.isErrorPage(line) {
+		c.noteFrame(line)
 		c.print(printedLine{text: line}, true)
 	}
 }
@@ -87,6 +90,7 @@ func (c *Client) PrintError(line string) {
 }
 
 func (c *Client) printError(text string) {
+	c.noteFrame(text)
 	line := withoutEscapes(text)
 	var isSource bool
 	c.run.locked(func() { isSource = c.quotation.includes(line) })
@@ -131,6 +135,9 @@ func (c *Client) print(l printedLine, show bool) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if !isPartOfStackTrace(l.text) {
+		l.frame, c.frame = c.frame, ""
+	}
 	r.printed = append(r.printed, l)
 	if len(r.printed) >= maxLines {
 		r.abortAtLimit()

@@ -85,9 +85,7 @@ func (p *program) search(ctx context.Context, args []datadriven.CmdArg, head str
 	s.Found = func(f *finding.Finding) { failures = append(failures, f) }
 	var notices []string
 	s.FirstRun = func(overview []string) { notices = append(notices, overview...) }
-	s.Broken = func(workers int, message string) {
-		notices = append(notices, fmt.Sprint(workers, " workers: ", message))
-	}
+	s.Broken = func(message string) { notices = append(notices, "broken: "+message) }
 	s.SavePage = func(page *finding.Page) string { return page.Name() + ".html" }
 	found, cases := s.Run(ctx, p.wrap(r))
 	if r.shown == "notices" {

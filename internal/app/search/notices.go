@@ -1,9 +1,10 @@
 package search
 
 import (
+	"strings"
+
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
-	"github.com/holdfast-io/holdfast/internal/app/format"
 )
 
 // notices records what the user has been shown, so that a search which begins again does not repeat it.
@@ -18,6 +19,7 @@ func (c *calibration) announce(o *outcome) {
 	isNews := !c.notices.broken && c.control != nil && o.Workers > 1 && o.IsBroken() && !c.suspects && !c.weighsDamage
 	if isNews && c.Broken != nil {
 		c.notices.broken = true
-		c.Broken(o.Workers, format.OneLine(o.Broken))
+		message, _, _ := strings.Cut(o.Broken, "\n")
+		c.Broken(message)
 	}
 }

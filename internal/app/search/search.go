@@ -53,7 +53,7 @@ type Search struct {
 	// FirstRun, if set, gets the overview of the first run as soon as that has ended.
 	FirstRun func(overview []string)
 	// Broken, if set, gets the message of the first run without faults that breaks the invariant. It is not confirmed.
-	Broken func(workers int, message string)
+	Broken func(message string)
 	// SavePage, if set, stores the page of a run that has no finding, and returns its path or "".
 	SavePage func(*finding.Page) string
 	// Listed, if set, gets the number of plans with one fault before the first of them runs.

@@ -91,10 +91,13 @@ func (p point) earlierRequests(yield func(point) bool) {
 }
 
 // towardsWork returns the last point of the same class before its program first does work. It returns p if there is
-// none, or if p is a part of that work.
+// none, or if p is a part of that work or of the hold that protects it.
 func (p point) towardsWork(from time.Duration) point {
 	work := p.FirstWorkOf(p.program(), from)
 	if end, _ := p.EndOfWork(); work < 0 || (p.event >= work && p.request().At <= end) {
+		return p
+	}
+	if h := p.hold(); h != nil && p.IsDuring(h, work) { // a fault at the first renewal leaves the most work unprotected
 		return p
 	}
 	class := p.class()
