@@ -171,8 +171,8 @@ func (e *claimEvidence) rivalsOf(x *episode) (claims []*change) {
 	return claims
 }
 
-// admitsRival reports whether another worker has made the same claim during the lease. A stamp of unknown length may
-// have ended at any time but at once.
+// admitsRival reports whether another worker has made the same claim during the lease. If the claim is a stamp with an
+// unknown timeout, its lease is certain to last only for a moment, so only a rival in that moment counts.
 func (e *claimEvidence) admitsRival(x *episode) bool {
 	end := e.leaseEnd(x.first)
 	if e.Timing == Stamp && e.Timeout == 0 {

@@ -207,8 +207,10 @@ func (n *claimFinder) interfere(claim *Claim, h *Hold, c *change) {
 	}
 }
 
-// mayBeAbandoned reports whether a stamp may be too old at a change, although it is not known to be. Neither its
-// timeout nor its column is certain, so a rival that nothing has held up gets the benefit of the doubt.
+// mayBeAbandoned reports whether a rival may have been right to take over a claim whose stamp is not known to be too
+// old. The stamp's column and its timeout are only inferred, and may be wrong. So the rival is not blamed if the
+// timeout is unknown or nearly over, or if a fault has hit the holder. A rival that was delayed gets no such excuse,
+// because it may have acted on an outdated read.
 func (n *claimFinder) mayBeAbandoned(claim *Claim, h *Hold, c *change) bool {
 	isPrompt := n.DelayOf(c.Worker, trace.Delayed, h.From, c.at) == 0
 	if claim.Timing != Stamp || !isPrompt || c.at-h.From <= trace.BriefPause {

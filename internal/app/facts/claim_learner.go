@@ -181,8 +181,9 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 	}
 }
 
-// startsAnew reports whether a worker's change has nothing to do with its earlier episode, because any worker polls for
-// it. A worker may claim a job that it has enqueued or rescued, or a row that it has released.
+// startsAnew reports whether a change begins a new episode, although its worker already has one for the same row. For
+// example, a worker enqueues a job and later claims it, as any other worker could have. The sign is that the change
+// comes from a poll for work, and neither renews nor undoes the episode's first change.
 func (l *claimLearner) startsAnew(x *episode, c *change) bool {
 	looksForWork := l.polls[c.Site] && (hasCutoff(c.Event) || c.Does(trace.Lock) || c.timing() == Deadline)
 	// A DELETE claims nothing, although another thread of the worker may have polled just before it.

@@ -204,9 +204,12 @@ func (f *Facts) Interleavings() (all []Interleaving) {
 	return all
 }
 
-// Conflict returns the uses of the same data by two workers or threads that best explain a race, or nil. It
-// prefers data that the invariant reads, then an [Interleaving] to two consecutive uses, and then an interleaving
-// with a lock or a pair without one.
+// Conflict returns the uses of the same data by two workers or threads that best explain a race, or nil. In order of
+// importance, it prefers:
+//
+//   - data that the invariant reads;
+//   - an [Interleaving] to two consecutive uses;
+//   - an interleaving in which some use has a lock, or two consecutive uses of which one has none.
 func (f *Facts) Conflict() (best []Use) {
 	isLocked := func(u Use) bool { return f.IsLocked(u.Event) }
 	var bestScore []int

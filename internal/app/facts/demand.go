@@ -129,8 +129,9 @@ func (f *Facts) hasResult(worker int) bool {
 	return f.Any(func(e *trace.Event) bool { return e.Worker == worker && e.Checked })
 }
 
-// KeptOut returns the last request that a dead worker's hold has refused, if the times since the end of its lease in
-// which no living worker held the lock add up to more than [KeptOutTTLs]. Otherwise it returns -1.
+// KeptOut finds a worker that was refused because of a dead holder, long after that holder's lease should have ended.
+// It returns the last such request, and how long the lock should have been free by then, not counting the holds of
+// living workers. That time must exceed [KeptOutTTLs] leases. Otherwise it returns -1.
 func (f *Facts) KeptOut(dead *Hold) (refused int, free time.Duration) {
 	lock := f.LockOf(dead)
 	since := f.Exit(dead.Worker).At + lock.TTL

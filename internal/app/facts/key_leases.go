@@ -61,8 +61,9 @@ func (f *Facts) storedEnd(h *Hold, a *trace.Access) (end time.Duration, ok bool)
 	return at + h.timeout, h.timing == Deadline || h.timeout > 0
 }
 
-// timeoutBefore returns the age at which a worker takes a stamp for abandoned, or 0. That shows if it sends a cutoff
-// with its own stamp, or just before.
+// timeoutBefore returns the age at which a worker takes a stamp for abandoned, or 0 if that is unknown. The age shows
+// if the worker sends a cutoff with its own stamp, or just before it. For example, it removes the members older than
+// "now - 30s" and then adds itself with "now", so the timeout is 30 seconds.
 func (f *Facts) timeoutBefore(a *trace.Access, stamp int64) (timeout time.Duration) {
 	times := f.Events[a.Event].Times
 	if i := neighbor(f.Trace, a.Event, a.Key.Name, -1); i >= 0 && a.At-f.Events[i].At < trace.NoticeableDelay {

@@ -71,8 +71,9 @@ func (f *Facts) isHarmless(h *Hold) bool {
 	return isAfterDamage || slices.Contains(f.Experiment.Cleared, h.Key.Pattern)
 }
 
-// isHarmlessOverrun reports whether the end of a lease explains nothing: nobody has taken it, or it is also lost
-// without a fault and without harm, and no fault has hit its holder's work.
+// isHarmlessOverrun reports whether the end of a lease cannot explain a failure. That is so if no rival has taken the
+// lock. In a run with a fault it is also so if the program overruns this lease even without faults, and the fault has
+// not hit the holder's work.
 func (f *Facts) isHarmlessOverrun(h *Hold) bool {
 	if !h.wasTaken() || !f.LockOf(h).Overruns || f.Calm {
 		return !h.wasTaken()
@@ -81,8 +82,9 @@ func (f *Facts) isHarmlessOverrun(h *Hold) bool {
 	return onlyWaitsInSweep || !f.Suffered(h.Worker, trace.AnyEffect)
 }
 
-// delayDuring returns how long a holder was held up during its hold, in one of these ways. A stored time is computed
-// before the acquire, so a delay up to the acquire also counts if the lease may have lost some of its length.
+// delayDuring returns how long faults with the given effects have held up a holder during its hold. A delay just before
+// the acquire can count too: a worker that computes "now + 30s", is paused for 20 seconds and then stores that time has
+// only 10 seconds of its lease left.
 func (f *Facts) delayDuring(h *Hold, effects trace.Effect) time.Duration {
 	from, usual := h.From, f.LockOf(h).TTL
 	isShortened := h.IsPassive && h.TTL < usual-min(stampPrecision, usual/4)

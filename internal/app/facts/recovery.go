@@ -245,9 +245,10 @@ func (f *Facts) Shortfalls() (first, second *Shortfall) {
 	return first, second
 }
 
-// excuses reports whether a probe that does not fail may have recovered in its own way. With another write it may
-// have taken another path to the same end, unless neither probe does the work. With another line it may report a
-// statistic, or that work was given up on purpose.
+// excuses reports whether a probe that has missed some steps of its goal may have recovered all the same. A probe that
+// fails is never excused. One that makes another write in their place may have reached the same end by another path,
+// unless both probes lose the work. One that lacks no write is excused unless it has skipped the work without ever
+// getting a lock, because a different line may only be a statistic.
 func (f *Facts) excuses(s *Shortfall, probe int, bothLoseWork bool) bool {
 	switch {
 	case s == nil, s.Fails:

@@ -67,8 +67,9 @@ func (f *Facts) precedesCheckedWork(h *Hold) bool {
 	return next >= 0 && !asksForOther(next)
 }
 
-// relevance returns what a lock guards. A key counts less if it keeps nobody from the work. That matters most for
-// a key that is not released, because such a key is held during everything that follows.
+// relevance returns how close a lock comes to the invariant. That is what the lock guards, provided that it keeps
+// rivals from the work. The proviso matters most for a key that is never released, such as a throttle: it is held
+// during everything that follows, and so seems to guard all of it.
 func (l Lock) relevance() Guard {
 	switch {
 	case l.Released && (l.Excludes || !l.Ignored):

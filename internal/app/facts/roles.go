@@ -214,8 +214,9 @@ func (l *Learner) role(pattern string) Role {
 	return role
 }
 
-// supersedes reports whether a key that is set with a condition is the real lock, and not one that is set without.
-// Beside a marker, a plain SET may be a lock that lacks NX, but a count that keeps nobody out is none.
+// supersedes reports whether the key conditional, which is set with a condition such as NX, is the program's real lock,
+// so that the key plain, which is set without one, is no lock. If conditional is only a marker, plain may still be a
+// lock that lacks NX by mistake. It is then superseded only if it is a counter.
 func (l *Learner) supersedes(conditional, plain string) bool {
 	locks := l.candidates.Locks
 	if locks[plain].Proven && locks[conditional].Bypassed { // only the plain key keeps rivals from the work

@@ -271,8 +271,9 @@ func (c *calibration) needsMeeting(p plan.Plan) bool {
 	return c.Only == nil || !isVariant
 }
 
-// endsSearch reports whether a meeting shows the one finding that the user has asked for, with its cause. No further
-// meeting can excuse an invariant that holds for one worker, and breaks without any fault.
+// endsSearch reports whether the search can stop at this meeting, because the user wants only the first finding. The
+// invariant must hold for one worker and break in the meeting, and the cause must not be vague. No later meeting could
+// excuse such a failure.
 func (c *calibration) endsSearch(o *outcome) bool {
 	if !c.needsNoEntry() || c.Only != nil || !holds(c.alone) || holds(o) {
 		return false

@@ -101,8 +101,9 @@ func (c *confirmer) unconfirmed(f *finding.Finding) *finding.Finding {
 	return f
 }
 
-// runForReport runs a job, and returns its finding as a report shows it, or nil. A replay of the plan makes the
-// same runs. tested, if not nil, is a finding whose cause needs no further experiment, unless that is a reversal.
+// runForReport runs a job, and returns its finding as a report shows it, or nil. A replay of the plan makes the same
+// runs. tested may be an earlier finding whose cause has been tested already. If this run has the same cause, its
+// experiment is not repeated, unless that experiment is a reversal.
 func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Finding, *outcome, error) {
 	o, err := c.executor.observe(j)
 	if err != nil {

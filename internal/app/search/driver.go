@@ -190,8 +190,8 @@ func (d *driver) mayStop() bool {
 // isDone reports whether a quick search has its verdict, and no budget to spend on further plans.
 func (d *driver) isDone() bool { return d.mayStop() && d.budget.deadline.IsZero() }
 
-// runsLeft returns how many runs remain until a phase of a quick search gets only a sample. The limits of the phases
-// do not suffice, because a design limit costs an experiment in each run that shows it.
+// runsLeft returns how many more runs a quick search may make before its phases are cut down to samples. Each phase
+// limits its own plans, but that does not limit the runs: every run that shows a design limit adds an experiment.
 func (d *driver) runsLeft(q quota) int {
 	if !d.program.Quick || d.isPastQuick || q != sampled {
 		return math.MaxInt

@@ -231,9 +231,12 @@ func (n *planner) signalsBeforeWrite(p point, signal plan.Fault, lead time.Durat
 	return []plan.Plan{n.planAt(p, starts, signal)}
 }
 
-// restartApplies reports whether a restart of Redis can do more at a point than a lost request does. It can if the
-// worker next runs a script; the others then come late, because their startup would load that script again. It also
-// can if the worker may rely on a subscription: as a waiter, or for a lock that is not recognized.
+// restartApplies reports whether a restart of Redis at a point can show more than a lost request does. A restart also
+// loses scripts and subscriptions:
+//
+//   - Scripts matter if the worker's next request runs one. The other workers then come late (the length is long),
+//     because their startup would load the script again.
+//   - Subscriptions matter if the worker waits for a lock, or if no lock is recognized.
 func restartApplies(n *planner, p point, l length) bool {
 	next := p.nextOfKind(trace.Redis)
 	switch {

@@ -9,9 +9,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 )
 
-// Some misuses of a lock show only after its lease has ended, and a search with an invariant may rightly pass them. A
-// search without one must not be stricter. So it repeats itself with serial runs as the invariant, and if that passes,
-// the misuse is only a suspicion.
+// Some misuses of a lock show only after its lease has ended: a renewal stops, or a late release deletes a rival's key.
+// They may do no damage, for example if the data is fenced, and a search with an invariant then passes. A search
+// without an invariant must not be stricter than that. So it searches again, with serial runs as the invariant. If that
+// second search passes, the misuse is only a suspicion.
 
 // lapseRemarks has those causes, with what the suspicion adds to its summary.
 var lapseRemarks = map[causes.ID]string{
@@ -55,13 +56,24 @@ func (d *driver) excuseLapses(ctx context.Context, s Search, runner Runner) []*f
 	return failures
 }
 
-// passesSerially makes a quick search that includes a finding's plan. A shard, a replay and a full search all get that
-// same test, and so the same verdict. A renewal may stop only if the data protects itself, as --fenced declares.
-func (d *driver) passesSerially(ctx context.Context, s Search, runner Runner, f *finding.Finding) bool {
+// searchForDamage returns the search that tests whether a finding's misuse does any damage.
+func (s Search) searchForDamage(f *finding.Finding) Search {
 	s = s.withSerialRuns()
-	s.Fenced, s.Quick, s.First = f.Cause() == causes.RenewalStops, true, true
-	s.Only, s.Kinds, s.Shard, s.Shards = nil, nil, 0, 0
-	s.Saved, s.weighsDamage = []SavedPlan{{Plan: f.Plan}}, true
+	s.weighsDamage = true
+	// It is a quick search that also runs the finding's plan, and ends at its first failure.
+	s.Quick, s.First = true, true
+	s.Saved = []SavedPlan{{Plan: f.Plan}}
+	// A shard, a replay and a full search must give the same verdict, so their selections of plans do not apply.
+	s.Only, s.Kinds = nil, nil
+	s.Shard, s.Shards = 0, 0
+	// A renewal may stop only if the data rejects the writes of a late holder, so a design limit fails too.
+	s.Fenced = f.Cause() == causes.RenewalStops
+	return s
+}
+
+// passesSerially reports whether the search for a finding's damage passes. It adds that search's runs to the budget.
+func (d *driver) passesSerially(ctx context.Context, s Search, runner Runner, f *finding.Finding) bool {
+	s = s.searchForDamage(f)
 	test, _ := s.drive(ctx, runner, d.budget.tally)
 	d.budget.tally = test.budget.tally
 	passes := !test.found.hasFailed() && !whyUnknown(test.program, test.evidence, test.budget, test.found).isSet()

@@ -121,8 +121,9 @@ func (pipeline) firstStop(limit time.Duration) time.Duration {
 	return programsStop
 }
 
-// objection objects to a program or a request that fails. A holder's failure in the run by which the application is
-// judged may be the sign of a bug, such as a lease that has ended, and is left to [calibration.holdersFail].
+// objection returns why the application cannot be tested, if a program or a request fails without any fault. There is
+// one exception, in the run by which the application is judged. A worker that fails after it has got a lock may have
+// met a bug, such as a lease that has ended, so [calibration.holdersFail] decides about it.
 func (w pipeline) objection(alone *outcome) reason {
 	f := facts.Examine(alone.Trace, w.profile)
 	isJudged := alone.plan.Commands == nil && alone.Stop != longerProgramsStop

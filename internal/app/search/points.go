@@ -349,8 +349,12 @@ func (p point) isWaiting() bool {
 	return p.IsRefused(p.event) || (followsRefusal && !p.TouchesLock(p.event))
 }
 
-// racesOutsideLock reports whether a rival's whole hold may fit between the request and what its worker does next: it
-// reads the invariant's data or a free lock, or it releases a lock before a write of that data.
+// racesOutsideLock reports whether it would matter if a rival acquired, worked and released right after this request.
+// It would if the request:
+//
+//   - reads the invariant's data without holding a lease;
+//   - releases a lock, and the worker writes that data afterwards;
+//   - finds the lock free before the worker acquires it.
 func (p point) racesOutsideLock() bool {
 	readsData := !p.holdsLease() && p.IsChecked(p.event) && !p.request().Works()
 	return readsData || (p.releases() && p.precedesUnlockedWrite()) || p.looksBeforeAcquire()

@@ -52,8 +52,9 @@ func (p point) isRedundant(r round) bool {
 	return r.kind == plan.Crash && p.crashesAsEarlier
 }
 
-// onlyServesBroker reports whether the request is a broker's bookkeeping, which the invariant does not read. That does
-// not count for a fault that outlasts a lease of the broker, because the user's requests may get only shorter faults.
+// onlyServesBroker reports whether the request is a task queue's bookkeeping, which the invariant does not read. It
+// reports false for a long fault while the worker holds a lease of the queue. Such a fault may be the only one that
+// outlasts that lease, because the faults at the user's own requests can be shorter.
 func (p point) onlyServesBroker(l length) bool {
 	outlastsBrokersLease := l == long && p.hold() != nil && p.IsBrokersOwn(p.hold().Acquire)
 	return p.IsBrokersOwn(p.event) && !p.IsChecked(p.event) && !outlastsBrokersLease

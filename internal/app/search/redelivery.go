@@ -43,8 +43,12 @@ func (w pipeline) claims(points []point) (claims []claim) {
 	return claims
 }
 
-// claimAmong returns the request between the previous work and the point's work that is likeliest to claim it: the last
-// acquire among some points, or else the last of them, or else the last request of the queue's library.
+// claimAmong returns the request with which the worker has most likely claimed the work at this point. It looks at the
+// requests since the worker's previous work, and prefers:
+//
+//   - the last one that is among the given points and acquires a lock;
+//   - the last one that is among the given points;
+//   - the last one of all, which comes from the queue's library.
 func (p point) claimAmong(points []point) (_ point, ok bool) {
 	previous := p.PreviousWork(p.event)
 	earlier := slices.DeleteFunc(slices.Collect(p.earlierRequests), func(q point) bool { return q.event < previous })

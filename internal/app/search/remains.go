@@ -24,9 +24,9 @@ func (r *recovery) isRepetition(i int) bool {
 	return left != 0 && slices.ContainsFunc(r.setbacks[:i], func(b setback) bool { return b.remains == left })
 }
 
-// remains lists the first worker's changes, with the state in which each has left its keys. In the run with probes
-// that worker is alone, so this run shows its remains only if it has ended, and no rival has changed anything before
-// its last request.
+// remains identifies the first worker's changes, with the state in which each has left its keys. In a run with probes
+// that worker runs alone, whereas this run has rivals. So the remains are known only if the worker has ended, and no
+// rival has changed anything before its last request. Otherwise the result is 0.
 func (job) remains(o *outcome) remains {
 	sharesEvents := o.plan.ColdStart || o.Shared || o.Revisited
 	if !o.Had(interruptions) || sharesEvents || o.Exit(1).Stopped {

@@ -90,8 +90,11 @@ func (g *program) crashAfterWork(single singleFaults) result {
 	return result{plans: g.shard(filter(plans, func(p plan.Plan) bool { return !single.isQuick[p.String()] }))}
 }
 
-// addRestart judges a run of [restarts]. Only its invariant counts, because a replica may rightly treat the lock of
-// its earlier self as its own. And the invariant must hold if that replica runs twice without any fault.
+// addRestart judges a run of [restarts]. Only its invariant counts, and not its use of locks, because a restarted
+// replica may rightly treat the lock that it held before the crash as its own.
+//
+// A failure counts only if the invariant holds when the same replica runs twice without any fault. Otherwise the second
+// start alone breaks it, and the crash is not to blame.
 func (d *driver) addRestart(o *outcome) error {
 	e := d.evidence
 	if o.provesNothing() {

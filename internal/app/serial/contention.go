@@ -57,8 +57,9 @@ func (r result) isReordered(object string) bool {
 	return false
 }
 
-// stepsBefore returns, for each worker, the times of the steps that give it a place in an order before it first writes
-// an object: its atomic changes outside any lock, such as taking a job or a number, and an acquire that follows them.
+// stepsBefore returns, for each worker, the times that determine its turn to write an object. Those are the times of
+// its earlier atomic changes outside any lock, such as popping a job or drawing a number, and then the time at which it
+// got the lock for the write.
 func (r result) stepsBefore(object string) map[int][]time.Duration {
 	steps, hasWritten := map[int][]time.Duration{}, map[int]bool{}
 	for _, w := range r.writes {

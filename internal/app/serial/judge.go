@@ -23,8 +23,9 @@ type difference struct {
 	isUndecided bool
 }
 
-// Judge returns a run as it would be under a check that reads what the model compares, and that fails if no serial run
-// explains the result. isRequired is true if the user has asked for that check, and only changes its advice.
+// Judge returns a copy of a run in which the comparison with serial runs takes the place of the user's check. The
+// events that concern the compared data are marked as checked, and the invariant is broken if no serial run explains
+// the result. isRequired is true if the user has asked for the comparison with --serial.
 func (m *Model) Judge(t *trace.Trace, isRequired bool) *trace.Trace {
 	judged := *t
 	judged.Unchecked, judged.OnlyCompared = false, t.Unchecked && isRequired
@@ -61,9 +62,11 @@ func (m *Model) compare(r result) *difference {
 	return m.lostUpdate(r, peers)
 }
 
-// peersOf returns the serial runs that may explain a run. A worker that is turned away equals one that never came,
-// so those are the runs with at most as many arrivals. A spread run explains what follows from the passing of time:
-// in a program with markers, only once a marker has expired.
+// peersOf returns the serial runs with which a run is compared. Those are the runs with at most as many arrivals,
+// because a worker that is refused the lock may leave the same result as one that never came.
+//
+// A spread run, in which all keys expire between the workers, is a peer too. If the program has markers, such as a
+// "done" key with a TTL, it is a peer only once a marker has expired in this run as well.
 func (m *Model) peersOf(run result) (peers []reference) {
 	usesMarkers := slices.ContainsFunc(m.runs, func(r reference) bool { return len(expiredMarkers(r.Facts)) > 0 })
 	mayBeSpread := run.Workers > 1 && (len(expiredMarkers(run.Facts)) > 0 || !usesMarkers)
@@ -76,8 +79,8 @@ func (m *Model) peersOf(run result) (peers []reference) {
 	return peers
 }
 
-// hasNewExpiry reports whether a marker has expired in a run of a program that loops, and in no serial run. Nothing
-// shows which work that permits.
+// hasNewExpiry reports whether a program that loops has consulted a marker that has expired in this run, but in no
+// serial run. The run cannot be judged then, because no serial run shows what the program may do without that marker.
 func (m *Model) hasNewExpiry(run result) bool {
 	expired := expiredMarkers(run.Facts)
 	for _, r := range m.runs {

@@ -30,8 +30,9 @@ func (m *Model) lostUpdate(r result, peers []reference) (doubt *difference) {
 	return doubt
 }
 
-// comparison is how an object in a run compares with the peers that have made the same writes to it. Without counting
-// the writes, a lost update would equal the serial run of fewer workers.
+// comparison is the result of comparing an object in a run with the peers that have made the same writes to it. The
+// writes must match: a counter that is 1 after two increments has lost an update, although the serial run of one worker
+// also leaves 1.
 type comparison struct {
 	// like are those peers. If isSurplus is true, the run has made more writes than they have.
 	like      []reference
@@ -56,12 +57,13 @@ func (m *Model) compareWithPeers(r result, peers []reference, object string) com
 // permitsWrites reports whether a run may write an object as often as it has.
 func (m *Model) permitsWrites(r result, peers []reference, object string) bool {
 	guard := m.objects[object].guard
-	isUnlimited := guard == unguarded || !r.keeps(guard) || m.recurring[object] || m.countsAttempts(r, object)
+	isUnlimited := guard == unguarded || !r.hasLimitsFor(guard) || m.recurring[object] || m.countsAttempts(r, object)
 	return isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))
 }
 
-// compareContents judges the contents of an object. Unless isExact is true, other contents may have a harmless reason,
-// such as the order of jobs. The run must then also show an overwrite, or a write too many.
+// compareContents judges the final contents of an object. If isExact is true, the serial runs show every correct state,
+// so other contents are normally wrong. Otherwise they may have a harmless reason, such as another order of the jobs,
+// and count only if the run also shows an overwrite or a write too many.
 func (m *Model) compareContents(r result, peers []reference, object string, isExact bool) *difference {
 	c := m.compareWithPeers(r, peers, object)
 	recordsContention := c.differs && (m.recordsRefusal(r, object) || m.recordsWait(r, object))
@@ -126,8 +128,9 @@ func (m *Model) ComparesContentsOf(t *trace.Trace) bool {
 	return m.comparesContents() && !m.mayBePartial(m.resultOf(t))
 }
 
-// mayBePartial reports whether a worker may have done only a part of its work. An error of the lock, as at a late
-// release, does not show that if the worker has made all of its changes or none.
+// mayBePartial reports whether a worker may have done only a part of its work, because it was interrupted or has met an
+// error. A worker that has made all of its changes or none is not partial, even if a request about its lock has failed,
+// as a late release does.
 func (m *Model) mayBePartial(r result) bool {
 	for worker := 1; worker <= r.Workers; worker++ {
 		hasFailed := r.Exit(worker).Status != 0
@@ -205,9 +208,10 @@ func (r result) itemsOf(object string) (items []item) {
 // another order.
 var foreignKey = regexp.MustCompile(`(?:_id|[a-z]Id)` + fieldSeparator + `$`)
 
-// contents describes the items of an object by their words and their columns, because workers that take several
-// turns may combine the values in any way. A value on which all serial runs agree may be a measured duration, so it
-// counts only on request.
+// contents returns a description of an object's items that can be compared between runs. It has the words of each item
+// and the values of each column, but not which values share an item, because that may depend on the order of the
+// workers. A value that is the same in all serial runs may be a measured duration, which a fault would change. It is
+// included only if withConstants is true.
 func (m *Model) contents(items []item, withConstants bool) (parts []string) {
 	isNewRow := map[string]bool{}
 	for _, it := range items {

@@ -25,8 +25,8 @@ func (m *Model) mostRepeated(_ result, items []item) (most []item) {
 	return most
 }
 
-// mostBeforeLock returns the most items that one thread has before its worker first asks for a lock. Later ones may
-// belong to further attempts.
+// mostBeforeLock returns the largest group of items that one thread has produced before its worker first asks for a
+// lock. Later items are not counted, because a worker that is refused may rightly try again.
 func mostBeforeLock(r result, items []item) (most []item) {
 	hasAsked := map[int]bool{}
 	for i := range r.Events {
@@ -58,8 +58,10 @@ func greatest(runs []reference, count func(result) int) (most int) {
 	return most
 }
 
-// limitFor returns the greatest count that serial runs allow in a run. If further workers add to the count, so may a
-// worker for which there is no serial run.
+// limitFor returns the greatest count that a run may have, which is normally the greatest count among its peers.
+//
+// The count may grow with each arrival, as when every request adds a row. If no serial run has the arrivals of this
+// run, then each of them may add as much as one worker does alone.
 func (m *Model) limitFor(r result, peers []reference, count func(result) int) int {
 	limit, alone := greatest(peers, count), greatest(m.singles(), count)
 	switch {
@@ -71,8 +73,12 @@ func (m *Model) limitFor(r result, peers []reference, count func(result) int) in
 	return limit + max(r.arrivals()-m.workers, 0)*max(alone, 1)
 }
 
-// isLimited reports whether serial runs limit a count. A line or a status that every worker has says nothing about the
-// work. Work that recurs has a limit only if a longer run has added nothing.
+// isLimited reports whether the serial runs set an upper limit for a count, so that exceeding it is a bug. They set
+// none for:
+//
+//   - data that expires;
+//   - a line or a status that every worker has, such as "starting", because it does not show who did the work;
+//   - recurring work, such as a scheduled job, if a longer serial run does more of it.
 func (m *Model) isLimited(shape string, counted selection) bool {
 	most, alone := greatest(m.runs, counting(shape, counted)), greatest(m.singles(), counting(shape, counted))
 	example := m.work[shape]
@@ -105,40 +111,55 @@ func (m *Model) measuresOf(shape string) []measure {
 	return slices.DeleteFunc(measures, func(x measure) bool { return !m.isLimited(shape, x.counted) })
 }
 
-// surplus finds an effect that a run has more often than any of its peers.
+// surplus finds an effect that occurs more often in a run than the serial runs allow, or returns nil. For example, two
+// workers send a receipt for one order, whereas each serial run sends one receipt.
 func (m *Model) surplus(r result, peers []reference) *difference {
 	for _, shape := range m.shapes() {
-		if !r.keeps(m.work[shape].guard) {
+		if !r.hasLimitsFor(m.work[shape].guard) {
 			continue
 		}
-		items := slices.DeleteFunc(slices.Clone(r.items[shape]), func(it item) bool {
-			return m.isAbandoned(r, it) || m.reportsSetback(r, it) || (!it.isData() && r.isStartup(it.Event))
-		})
-		if len(items) < 2 {
-			continue
-		}
-		for _, x := range m.measuresOf(shape) {
-			if x.byIdentity && m.mayLookAlike(r, items[0]) {
-				continue
-			}
-			count := counting(shape, x.counted)
-			found, limit := m.inOneWindow(r, x.counted(r, items)), m.limitFor(r, peers, count)
-			if len(found) <= max(limit, 1) {
-				continue
-			}
-			d := &difference{items: found}
-			d.message = fmt.Sprintf("%s %s %d times; with one worker at a time, at most %d",
-				quote(found[0]), x.verb, len(found), limit)
-			if m.work[shape].guard != unguarded {
-				d.once = m.onceFor(found[0], greatest(m.runs, count), x.byIdentity)
-			}
+		if d := m.surplusOf(r, peers, shape); d != nil {
 			return d
 		}
 	}
 	return nil
 }
 
-// mayLookAlike reports whether items like this one may be equal in a run, although they stand for different work.
+// surplusOf is [Model.surplus] for the items of one shape.
+func (m *Model) surplusOf(r result, peers []reference, shape string) *difference {
+	items := m.countableItems(r, shape)
+	if len(items) < 2 {
+		return nil
+	}
+	for _, x := range m.measuresOf(shape) {
+		if x.byIdentity && m.mayLookAlike(r, items[0]) {
+			continue
+		}
+		count := counting(shape, x.counted)
+		found, limit := m.inOneWindow(r, x.counted(r, items)), m.limitFor(r, peers, count)
+		if len(found) <= max(limit, 1) {
+			continue
+		}
+		d := &difference{items: found}
+		d.message = fmt.Sprintf("%s %s %d times; with one worker at a time, at most %d",
+			quote(found[0]), x.verb, len(found), limit)
+		if m.work[shape].guard != unguarded {
+			d.once = m.onceFor(found[0], greatest(m.runs, count), x.byIdentity)
+		}
+		return d
+	}
+	return nil
+}
+
+// countableItems returns a run's items of one shape, without those that do not stand for completed work.
+func (m *Model) countableItems(r result, shape string) []item {
+	return slices.DeleteFunc(slices.Clone(r.items[shape]), func(it item) bool {
+		return m.isAbandoned(r, it) || m.reportsSetback(r, it) || (!it.isData() && r.isStartup(it.Event))
+	})
+}
+
+// mayLookAlike reports whether two equal items may stand for different work. For example, "w1 took a job" appears twice
+// if one replica takes two jobs, and two refused workers may write the same row to an audit log.
 func (m *Model) mayLookAlike(r result, it item) bool {
 	namesWorker := len(m.anonymous(it).values) < len(it.values)
 	return (namesWorker && r.reusesReplica()) || (it.isData() && m.recordsRefusal(r, it.object))
@@ -149,9 +170,12 @@ func (r result) reusesReplica() bool {
 	return r.Profile.Workload.Ends() && (r.Shared || r.Revisited || len(r.Restarts) > 0)
 }
 
-// keeps reports whether a run is held to the limits for the effects with a guard. The gate of an effect may be a key
-// that expires, and the requests of one replica may look like those of one worker.
-func (r result) keeps(g guard) bool {
+// hasLimitsFor reports whether the limits of the serial runs apply in this run to the effects with a guard.
+//
+// A gated effect may rightly happen again once a marker has expired, because that marker may be its gate. An unguarded
+// effect is limited only after a lost or slow reply, to find a worker that sends it again. The count for each worker is
+// meaningless if one replica has handled several requests.
+func (r result) hasLimitsFor(g guard) bool {
 	switch g {
 	case gated:
 		return len(expiredMarkers(r.Facts)) == 0
@@ -161,8 +185,10 @@ func (r result) keeps(g guard) bool {
 	return true
 }
 
-// reportsSetback reports whether a call has words that no serial run has sent, and its worker has met a fault or a
-// refusal. One webhook may get both the result and an alert. A call whose reply was lost is rather being repeated.
+// reportsSetback reports whether a call seems to be an alert, and not the work. A program may post both "invoice sent"
+// and "could not get the lock" to one webhook. A call is taken for an alert if no serial run has its words, and its
+// worker has met a fault or a refusal before. A fault at the call's own site does not count, because the call is then
+// probably a retry.
 func (m *Model) reportsSetback(r result, it item) bool {
 	if it.Kind != trace.CallItem || m.hasWords(it) {
 		return false
@@ -180,8 +206,11 @@ func (m *Model) isAbandoned(r result, it item) bool {
 	})
 }
 
-// inOneWindow returns the items that a run has too close together for a schedule to explain them. In a run that
-// outlasts all serial runs, work may be due again that they have shown only once.
+// inOneWindow returns the items that count against a limit. Usually those are all of them.
+//
+// But a run with a fault may last longer than every serial run, and a scheduled job may then be due again. If the
+// serial runs have sent one hourly report, a second report an hour later is no bug. So in such a run only the largest
+// group of items counts that fits into the length of the first serial run.
 func (m *Model) inOneWindow(r result, items []item) (most []item) {
 	isOnRequest := m.hasArrivals() && !slices.ContainsFunc(items, m.recurs)
 	if isOnRequest || r.Stop <= m.longest {

@@ -56,9 +56,10 @@ func (m *Model) countsAttempts(r result, object string) bool {
 	return !differ(sum, float64(len(r.writesTo(object)))) && slices.ContainsFunc(alone.writesTo(object), precedesCheck)
 }
 
-// repeatedUpdate judges an object that a run has written more often than a peer. It is wrong if each write adds to an
-// amount. After a fault, an amount that only counts the writes may be a number of attempts. Writes from several sites
-// may be the steps of work that was begun again.
+// repeatedUpdate judges an object that a run has written more often than a peer, by comparing their totals. A balance
+// that was debited twice is wrong. A total that has grown by at most one for each further write is undecided after a
+// fault, because it may count attempts. Writes from several sites are not judged, because they may be the steps of work
+// that was begun again.
 func (m *Model) repeatedUpdate(r result, object string, peer reference) *difference {
 	writes := r.writesTo(object)
 	isBlind := func(w write) bool { return !w.adds && !r.followsRead(w) && !r.Events[w.event].Does(trace.Script) }

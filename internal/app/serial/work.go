@@ -42,8 +42,9 @@ type object struct {
 	isLocked, isRead bool
 }
 
-// learnWork selects what is compared. It is what a worker does alone, because a later worker may only report that the
-// work is done. Among several request commands, one may have work only after another.
+// learnWork selects the effects and the data that are compared. It takes them from the runs of one worker, because what
+// only a later worker does, such as printing "already sent", is no work. With several request commands it uses all
+// runs, because a request to pay may find work only after a request to order.
 func (m *Model) learnWork() {
 	for _, r := range m.runs {
 		m.learnClock(r)
