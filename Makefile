@@ -30,7 +30,7 @@ ifneq ($(HOLDFAST_WITHOUT_DOCKER),1)
 WITH_DOCKER = ./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@"' sh
 endif
 
-.PHONY: test integration race realtime long compile check vet lint api check-tools bench bench-searches mutants
+.PHONY: test integration race realtime long long-afresh compile check vet lint api check-tools bench bench-searches mutants
 .PHONY: conditions screenshots site docs install-test-tools image build packages release clean help
 
 help: ## list the targets
@@ -48,8 +48,12 @@ race: ## the race detector, on the packages with concurrent code
 realtime: install-test-tools ## tests on real servers in real time, one package at a time
 	@GO=$(GO) $(WITH_DOCKER) $(IN_MODULES) '"$$scripts/test-tier.sh" realtime "$$packages" -p=1 -parallel=4'
 
-long: install-test-tools ## every test, with every sweep in full; takes hours, on an idle machine
-	$(WITH_DOCKER) $(IN_MODULES) '$(GO) test -tags $(ALL_TAGS) -vet=off -count=1 -p=1 -timeout=4h $$packages'
+long: install-test-tools ## every test, with every sweep in full; takes hours, and resumes after the packages that have passed
+	@GO=$(GO) $(WITH_DOCKER) $(IN_MODULES) '"$$scripts/test-long.sh" $(ALL_TAGS) "$$packages"'
+
+long-afresh: ## make long, also for the packages that have passed
+	@./scripts/test-long.sh --forget
+	@$(MAKE) --no-print-directory long
 
 compile: ## fill the build cache with the packages and their tests
 	@$(IN_MODULES) '$(GO) list -tags small -export -test -deps $$packages' >/dev/null
@@ -80,7 +84,7 @@ check-tools: ## the quick tests of the module ./tools, which take long to compil
 bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
-bench-searches: ## quick and full searches beside those of 598770d8; a round takes half an hour
+bench-searches: ## quick and full searches beside those of the last release; a round takes half an hour
 	$(GO) test -tags long -run '^$$' -bench 'Searches/$(SEARCHES)' -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
 
 mutants: ## every mutant with the scenario and the check that catch it; fails if one escapes or its twin is accused
@@ -90,7 +94,7 @@ screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
 	$(GO) test -C tools -tags integration -count 1 -v -run 'Browser|Pictures|Playground' \
 		-artifacts -outputdir '$(CURDIR)' ./reports/page
 
-docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record and the README's images
+docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record, and the README's table and images
 	$(GO) test -count 1 ./cli -run TestGeneratedDocs -update-docs
 	$(GO) test -count 1 -tags integration ./internal/app ./tests/applications -run TestCausePages -update
 	$(GO) test -count 1 ./internal/testkit/causepage ./tests/released -update

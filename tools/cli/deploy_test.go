@@ -3,6 +3,7 @@ package cli
 import (
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -30,6 +31,23 @@ func TestWorkflowOfPackagesPassesActionlint(t *testing.T) {
 	}
 	for _, e := range lint(t, string(text)) {
 		t.Error(e)
+	}
+}
+
+func TestOwnWorkflowsPassActionlint(t *testing.T) {
+	// These are links to the files in .github/workflows.
+	files, err := filepath.Glob("testdata/workflows/*.yml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no workflow (%v)", err)
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, e := range lint(t, string(text)) {
+			t.Errorf("%s:%d: %s", filepath.Base(file), e.Line, e.Message)
+		}
 	}
 }
 
