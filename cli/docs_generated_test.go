@@ -29,19 +29,20 @@ func TestGeneratedDocs(t *testing.T) {
 		generate func(*testing.T) string
 		equal    func(a, b string) bool
 	}{
-		{"reference/commands.md", commandsPage, sameText},
-		{"reference/built-in-scenarios.md", scenariosPage, sameText},
-		{"reference/severities.md", severitiesPage, sameText},
-		{"pictures/kleppmann.png", kleppmannImage, sameImage},
+		{"README.md", readmePage, sameText},
+		{"docs/reference/commands.md", commandsPage, sameText},
+		{"docs/reference/built-in-scenarios.md", scenariosPage, sameText},
+		{"docs/reference/severities.md", severitiesPage, sameText},
+		{"docs/pictures/kleppmann.png", kleppmannImage, sameImage},
 	} {
 		t.Run(file.name, func(t *testing.T) {
-			path := filepath.Join("..", "docs", file.name)
+			path := filepath.Join("..", file.name)
 			want := file.generate(t)
 			if got, err := os.ReadFile(path); err == nil && file.equal(string(got), want) {
 				return
 			}
 			if !*updateDocs {
-				t.Fatalf("docs/%s is out of date; run: %s", file.name, regenerate)
+				t.Fatalf("%s is out of date; run: %s", file.name, regenerate)
 			}
 			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 				t.Fatal(err)
@@ -111,12 +112,22 @@ func commandsPage(t *testing.T) string {
 			text += "\n\nExamples:\n" + c.Example
 		}
 		fmt.Fprintf(&b, "\n## holdfast %s\n\n```text\n%s\n```\n", c.Name(), text)
-		if c.HasAvailableFlags() {
-			b.WriteString("\n| Flag | Default | Description |\n|---|---|---|\n")
-			c.Flags().VisitAll(func(f *pflag.Flag) { b.WriteString(flagRow(f)) })
+		if c.Name() == testVerb {
+			for _, group := range testFlagGroups {
+				fmt.Fprintf(&b, "\n### %s\n\n```text\n%s\n```\n", group.title, group.introduction)
+				b.WriteString(flagTable(group.flagsOf(c)))
+			}
+		} else if c.HasAvailableFlags() {
+			b.WriteString(flagTable(c.Flags()))
 		}
 	}
 	return b.String()
+}
+
+func flagTable(flags *pflag.FlagSet) string {
+	table := "\n| Flag | Default | Description |\n|---|---|---|\n"
+	flags.VisitAll(func(f *pflag.Flag) { table += flagRow(f) })
+	return table
 }
 
 func flagRow(f *pflag.Flag) string {

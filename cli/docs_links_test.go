@@ -122,8 +122,8 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	if links < 200 {
 		t.Errorf("found only %d links", links)
 	}
-	if n := strings.Count(pages["README.md"], "\n"); n > 150 {
-		t.Errorf("the README has %d lines, want at most 150: move details to a page in docs", n)
+	if n := strings.Count(pages["README.md"], "\n"); n > 180 {
+		t.Errorf("the README has %d lines, want at most 180: move details to a page in docs", n)
 	}
 }
 

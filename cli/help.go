@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/reports"
 )
 
 const (
@@ -69,6 +71,40 @@ func groupCommands(root *cobra.Command) {
 		_, err := fmt.Fprintf(c.OutOrStderr(), "Usage:\n  %[1]s COMMAND [flags]\n\nExamples:\n%[2]s\n%[3]s\nUse \"%[1]s COMMAND --help\" for a command's flags.\n",
 			c.CommandPath(), c.Example, &list)
 		return err
+	})
+}
+
+// helpWidth is the column at which the descriptions of grouped flags are wrapped.
+const helpWidth = 100
+
+// flagGroup is a section of a command's help.
+type flagGroup struct {
+	title, introduction string
+	// names are those of the flags, in the order of the help.
+	names []string
+}
+
+// flagsOf returns the group's flags in a command.
+func (g flagGroup) flagsOf(cmd *cobra.Command) *pflag.FlagSet {
+	flags := pflag.NewFlagSet(g.title, pflag.ContinueOnError)
+	flags.SortFlags = false
+	for _, name := range g.names {
+		flags.AddFlag(cmd.Flags().Lookup(name))
+	}
+	return flags
+}
+
+// groupFlags gives a command with many flags a help that begins with its usage and its examples, and that lists the
+// flags in groups.
+func groupFlags(cmd *cobra.Command, groups []flagGroup) {
+	cmd.SetHelpFunc(func(c *cobra.Command, _ []string) {
+		out := c.OutOrStdout()
+		fmt.Fprintf(out, "Usage:\n  %s\n\nExamples:\n%s\n\n%s\n", c.UseLine(), c.Example, c.Long)
+		for _, group := range groups {
+			introduction := strings.ReplaceAll(reports.AsCalled(group.introduction), "\n", "\n  ")
+			fmt.Fprintf(out, "\n%s:\n  %s\n\n", group.title, introduction)
+			fmt.Fprint(out, group.flagsOf(c).FlagUsagesWrapped(helpWidth))
+		}
 	})
 }
 

@@ -2,8 +2,11 @@ package cli
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -13,6 +16,38 @@ func TestHelpListsEachCommandOnceInItsGroup(t *testing.T) {
 	for _, verb := range verbs(newRoot(streams{deps: wholeDependencies(t)})) {
 		if n := strings.Count(help, "\n  "+verb+" "); n != 1 {
 			t.Errorf("%s is listed %d times in\n%s", verb, n, help)
+		}
+	}
+}
+
+func TestHelpOfTestHasEachFlagInOneGroup(t *testing.T) {
+	var visible, grouped []string
+	newTest(streams{}).Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			visible = append(visible, f.Name)
+		}
+	})
+	for _, group := range testFlagGroups {
+		grouped = append(grouped, group.names...)
+	}
+	if sorted := slices.Sorted(slices.Values(grouped)); !slices.Equal(sorted, visible) {
+		t.Fatalf("testFlagGroups has the flags\n%v, want\n%v", sorted, visible)
+	}
+	var listed []string
+	flagLine := regexp.MustCompile(`(?m)^  (?:-\w,|   ) --([\w-]+)`)
+	for _, m := range flagLine.FindAllStringSubmatch(invoke(t, "help", "test").out, -1) {
+		listed = append(listed, m[1])
+	}
+	if !slices.Equal(listed, grouped) {
+		t.Errorf("the help lists the flags\n%v, want\n%v", listed, grouped)
+	}
+}
+
+func TestHelpOfTestBeginsWithUsageAndExamples(t *testing.T) {
+	opening := regexp.MustCompile(`^Usage:\n  holdfast test .*\n\nExamples:\n(  holdfast test .*\n){3}\n`)
+	for _, args := range [][]string{{"help", "test"}, {"test", "--help"}} {
+		if help := invoke(t, args...).want(t, reports.ExitExpected).out; !opening.MatchString(help) {
+			t.Errorf("holdfast %v prints\n%s", args, help)
 		}
 	}
 }

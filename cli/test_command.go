@@ -39,57 +39,12 @@ func newTest(io streams) *cobra.Command {
 against a simulated Redis at $REDIS_URL or localhost:6379. Each run injects one fault at
 one request: a pause, a lost message or connection, a slow call, a crash, SIGTERM, an outage
 or a failover. Further runs try the orders of requests, and faults in recovery code.
-
-Your invariant judges each run: the exit code of --check, text matching --once that is
-printed twice, or with --serial, the results of one worker at a time. A broken invariant is
-a bug, unless no lock could have prevented it. That is a design limit, and fails the test
-only with --fail-on limit. A pass needs evidence: a holder finished its work, the workers
-changed what the invariant reads and competed for it, and the faults took effect. Otherwise
-the result is unknown. Without an invariant, only the locking is judged, and what --serial
-would find is a suspicion, which fails nothing. See docs/how-to/serial.md.
-
-With --outbound, holdfast answers HTTP, HTTPS and SMTP to any host, as --stubs says. The
-calls get faults, and the invariant sees them. See docs/how-to/outbound.md.
-
-With --request, each copy is a replica of a server. Once it listens, on $PORT or on a fixed
-port, the command runs against it with $PORT set. Its output counts as the worker's.
---prepare runs before the requests, to log in or to load data. The check has $PORT too.
-
---procfile, or "programs" in holdfast.yaml, runs several programs together in place of one
-command: servers, queue workers, jobs and a scheduler. Each gets faults, and is restarted
-after a crash. See docs/how-to/several-programs.md.
-
---redis simulates a further server at an address that the program uses: a cache, a broker,
-or a node of Redlock. The servers then also go down, one at a time.
-
-With --topology sentinel or cluster, real servers run in virtual time and elect a new
-primary themselves. Programs find them through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER,
-or $REDIS_CLUSTER_NODES. --server also runs commands that the simulated Redis lacks.
-
-With --postgres or --migrate, holdfast starts the installed PostgreSQL with a virtual clock.
-Programs find it at $DATABASE_URL and at port 5432 of any host, with any user, password and
-database name. --migrate runs once, and each run starts from a copy of its result. Later
-searches reuse that result until an input of the migration changes.
-
-The programs reach no other server, unless --real names it. Such a server is written to in
-every run: name test servers only, and reset them in --setup. Runs are then sequential,
-unless --clone-databases gives each core a copy of a PostgreSQL database.
-$HOLDFAST_DIR is a directory that is empty at the start of each run, and $HOLDFAST_WORKER
-counts from 1.
 It needs Linux. See docs/how-to/applications.md.
 
 Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
-		Example: `  holdfast test --setup 'python3 seed.py' --check 'python3 check.py' -- python3 worker.py
-  holdfast test -- python3 worker.py
-  holdfast test --once 'sent report \d+' --for 2m -- node scheduler.js
-  holdfast test --migrate 'python3 manage.py migrate' --check ./check.sh -- python3 worker.py
-  holdfast test --real "$DATABASE_URL" --setup ./reset.sh --check 'pytest check.py' -- java -jar app.jar
-  holdfast test --request 'curl -s -X POST localhost:$PORT/seats/7' --once 'booked seat \d+' -- npm start
-  holdfast test --outbound --serial --request 'curl -s -X POST localhost:$PORT/orders/7/pay' -- npm start
-  holdfast test --procfile Procfile --scale worker=3 --request ./pay.sh --once 'sent receipt \d+'
-  holdfast test --redis r1:6379 --redis r2:6379 --redis r3:6379 --check ./check.sh -- node redlock.js
-  holdfast test --topology sentinel --check 'python3 check.py' -- python3 worker.py
-  holdfast test --config holdfast.yaml --junit holdfast.xml`,
+		Example: `  holdfast test --once 'sent invoice' -- python3 job.py
+  holdfast test --serial --request 'curl -s -X POST localhost:$PORT/seats/7' -- npm start
+  holdfast test --migrate 'python3 manage.py migrate' --check ./check.sh -- python3 worker.py`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.Command = args
 			if err := f.validate(cmd); err != nil {
@@ -99,6 +54,7 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 		},
 	}
 	f.add(cmd)
+	groupFlags(cmd, testFlagGroups)
 	return cmd
 }
 

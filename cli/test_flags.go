@@ -65,12 +65,12 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.Check, "check", "", "shell command that exits with 0 if the invariant holds after a run")
 	fl.StringVar(&f.Once, "once", "", "regular expression for text that the workers must not print twice")
 	fl.BoolVar(&f.Serial, "serial", false,
-		"require that no effect happens more often, and no update is lost, than with one worker at a time")
+		"require the results of one worker at a time: no effect is repeated, and no update is lost")
 	fl.StringArrayVar(&f.SerialIgnore, "serial-ignore", nil,
-		"regular expression for the keys, tables, files, lines and calls that may differ from that (repeatable)")
+		"regular expression for the keys, tables, files, lines and calls that --serial ignores (repeatable)")
 	fl.BoolVar(&f.Outbound, "outbound", false, "answer HTTP, HTTPS and SMTP to any host inside the simulation")
 	fl.StringVar(&f.Stubs, "stubs", "",
-		"WireMock file or directory with those answers; implies --outbound (default: 200 and {})")
+		"WireMock file or directory with answers to HTTP calls; implies --outbound (default: 200 and {})")
 	fl.DurationVar(&f.For, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
 	fl.BoolVar(&f.Postgres, "postgres", false,
 		"start PostgreSQL with a virtual clock, at $DATABASE_URL and at port 5432 of any host")
@@ -82,20 +82,21 @@ func (f *testFlags) add(cmd *cobra.Command) {
 		"URL of a test server that the programs may reach: postgres://, mysql:// or http(s):// (repeatable)")
 	fl.BoolVar(&f.CloneDatabases, "clone-databases", false,
 		"run on all cores, each with a temporary copy of the PostgreSQL database of --real")
-	fl.StringArrayVar(&f.Redis, "redis", nil, "address at which to simulate a further Redis server: host:port or a redis:// URL (repeatable)")
+	fl.StringArrayVar(&f.Redis, "redis", nil,
+		"address of a further Redis server to simulate: host:port or a redis:// URL (repeatable)")
 	deploymentFlags(cmd, &f.Topology, &f.Server)
 	fl.BoolVar(&f.Fenced, "fenced", false, "the same as --fail-on limit")
 	hideFlags(cmd, "fenced")
 	failOnFlag(cmd, &f.FailOn, "bug")
 	fl.IntVar(&f.Orders, "orders", options.DefaultOrders,
-		"limit of the runs that search the orders of requests; 0 turns them off")
+		"maximum number of runs that try other orders of the requests; 0 turns them off")
 	fl.IntVar(&f.Faults, "faults", options.DefaultFaults,
-		"2 also tries pairs of faults: 300 of them, or as many as --budget allows")
+		"faults in one run: 1, or 2 to also try 300 pairs, or as many pairs as --budget allows")
 	fl.DurationVar(&f.Grace, "grace", 0, "virtual time from SIGTERM until a worker is killed (default: 30s)")
 	fl.StringArrayVar(&f.LockKeys, "lock-key", nil,
 		"pattern of the keys that are locks, such as 'lock:*' (repeatable; default: inferred from their use)")
 	fl.StringArrayVar(&f.DataKeys, "data-key", nil,
-		"pattern of keys that are no locks, although they are used like one (repeatable)")
+		"pattern of the keys that are not locks, although they are used like locks (repeatable)")
 	fl.BoolVar(&f.Limits, "show-limits", false, "also print the schedule of each design limit")
 	fl.BoolVar(&f.Quick, "quick", false,
 		"run only the plans that find nearly all bugs, about 80 runs at most; with --budget, go on until it is spent")
