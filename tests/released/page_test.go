@@ -98,7 +98,7 @@ func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " 
 
 func productTables() string {
 	verdicts := row("Product", "Programs", "Invariant", "Verdict", "Why it is true") + "|---|---|---|---|---|\n"
-	costs := row("Product", "Attempts", "What was in the way", "Quick: CPU minutes", "Full") + "|---|---|---|---|---|\n"
+	costs := row("Product", "CPU minutes of a quick search", "CPU minutes of a full search") + "|---|---|---|\n"
 	for _, p := range products {
 		verdict := "passed"
 		if p.cause != "" {
@@ -106,7 +106,7 @@ func productTables() string {
 		}
 		link := fmt.Sprintf("[%s](../../%s)", p.software, p.driver())
 		verdicts += row(link, p.programs, p.invariant, verdict, p.judgment)
-		costs += row(p.software, p.attempts, p.obstacles, p.quick, p.full)
+		costs += row(p.software, p.quick, p.full)
 	}
 	return verdicts + "\n" + costs
 }

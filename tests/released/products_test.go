@@ -12,9 +12,7 @@ type product struct {
 	// cause is that of the finding, or "" for a pass. judgment is why that verdict is true, in Markdown.
 	cause    causes.ID
 	judgment string
-	// attempts and obstacles describe the way to the first verdict.
-	attempts, obstacles string
-	// quick and full are what the searches cost, with the migration.
+	// quick and full are the CPU minutes of the searches, with the migration.
 	quick, full string
 }
 
@@ -27,10 +25,7 @@ var products = []product{
 		name: "pretix", software: "pretix 2026.10.1", conda: python,
 		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
 		judgment: "An advisory lock covers the quota's check and the order",
-		attempts: "8", obstacles: "a migration of over two minutes; a lease of an hour for mails",
-		quick: "8.4",
-		full: "123, in three shards. The first search was unknown because of a bug in the simulated Redis. " +
-			"The second began again after its last planned run, for an unknown reason",
+		quick:    "8.4", full: "123",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
@@ -39,33 +34,27 @@ var products = []product{
 		judgment: "The webhook is also called if the commit fails. This shows " +
 			"[in real time](../../tests/released/testdata/products/netbox/confirm.sh) too. Its maintainers have fixed " +
 			"[other rollbacks](" + github + "netbox-community/netbox/pull/23017); no report of this one was found",
-		attempts: "5",
-		obstacles: "a migration that was run twice; RQ's lease of 15 minutes for its cleanup; " +
-			"a quick pass that missed the lost commit",
-		quick: "12", full: "12; 70 in the first search, before the quick plans had this fault",
+		quick: "12", full: "12",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
 		programs: "the API server, two schedulers, the Dag processor", invariant: "a task's call is made once",
 		cause:    "work-interrupted",
 		judgment: "By design, a scheduler runs the orphaned task of a crashed scheduler again",
-		attempts: "3", obstacles: "a Dag file from the future; polls every second; a wrong cause at first",
-		quick: "21", full: "20",
+		quick:    "21", full: "20",
 	},
 	{
 		name: "n8n", software: "n8n 1.123.81", conda: "nodejs=22",
 		programs: "the main process, two workers", invariant: "an execution's call is made once",
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
-		attempts: "7", obstacles: "its installation; files that outlived a run; a quick pass that missed the crash",
-		quick: "7.5", full: "6.6",
+		quick:    "7.5", full: "6.6",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
 		programs: "gunicorn", invariant: "no more is allocated than is in stock", cause: causes.Race,
 		judgment: "Nothing locks the stock between its check and the order, as " +
 			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
-		attempts: "3", obstacles: "errors in the test's settings and request; a message that was cut short",
 		quick: "0.9", full: "0.9",
 	},
 }
