@@ -94,10 +94,32 @@ func (r result) ticksBesideWork(events []int) bool {
 		isWork := func(e trace.Event) bool { return e.Worker == last.Worker && e.Write && e.Kind != trace.Redis }
 		return !slices.ContainsFunc(r.Events[previous:events[len(events)-1]], isWork)
 	}
-	isOtherRequest := func(e *trace.Event) bool {
-		return e.Worker == last.Worker && e.IsRequest() && e.Site != last.Site
+	return r.hasOwnThread(last)
+}
+
+// isHeartbeat reports whether a series of writes keeps a key alive, from a thread that does nothing else. A short run
+// may have only one such write, so that no period shows. It falls within a hold only by chance.
+func (r result) isHeartbeat(s series) bool {
+	for _, events := range s {
+		beat := &r.Events[events[0]]
+		at := slices.IndexFunc(r.Accesses, func(a trace.Access) bool { return a.Event == events[0] })
+		if at < 0 || r.Accesses[at].PTTL <= 0 || !r.Accesses[at].Verb.Has(trace.Set) || !r.hasOwnThread(beat) {
+			return false
+		}
+		isRead := func(a trace.Access) bool { return a.Key.Name == r.Accesses[at].Key.Name && a.Verb.Has(trace.Read) }
+		if slices.ContainsFunc(r.Accesses, isRead) {
+			return false
+		}
 	}
-	sharesThread := r.Any(func(e *trace.Event) bool { return isOtherRequest(e) && e.Thread == last.Thread })
+	return true
+}
+
+// hasOwnThread reports whether the other kinds of requests of a request's worker all come from other threads.
+func (r result) hasOwnThread(own *trace.Event) bool {
+	isOtherRequest := func(e *trace.Event) bool {
+		return e.Worker == own.Worker && e.IsRequest() && e.Site != own.Site
+	}
+	sharesThread := r.Any(func(e *trace.Event) bool { return isOtherRequest(e) && e.Thread == own.Thread })
 	return r.Any(isOtherRequest) && !sharesThread
 }
 
@@ -127,7 +149,7 @@ func (m *Model) learnClock(r reference) {
 		m.recurring[w.object] = m.recurring[w.object] || isLate(w.event)
 	}
 	for kind, s := range writes {
-		m.byClock[kind] = m.byClock[kind] || r.isByClock(s, true)
+		m.byClock[kind] = m.byClock[kind] || r.isByClock(s, true) || r.isHeartbeat(s)
 	}
 }
 
