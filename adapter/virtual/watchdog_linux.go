@@ -4,6 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	proc "github.com/holdfast-io/holdfast/internal/system/child"
@@ -86,7 +90,9 @@ func (w *watchdog) check() error {
 		growPipe(w.pid)
 	case w.application && w.idle >= maxIdleChecks:
 		return unableApplication("it is blocked on something that virtual time does not see, such as a terminal, " +
-			"a full pipe that it writes with C's stdio, popen, sigwait or a raw system call")
+			"a named pipe, a full pipe that it writes with C's stdio, popen, sigwait or a raw system call. " +
+			"The process is " + w.command() + ". If that is a tool for development, such as a file watcher, " +
+			"start the program without it")
 	case !w.application && !w.contacted && w.idle >= 2 && !w.loaded():
 		return unable("it did not load the preload library, probably because it is linked statically or against a different C library%s", w.stderr())
 	case w.idle >= maxIdleChecks && hasChildren:
@@ -104,6 +110,20 @@ func (w *watchdog) check() error {
 	}
 	return nil
 }
+
+// command returns the name of the program, and that of its script if it has one. Other arguments may be secrets.
+func (w *watchdog) command() string {
+	line, _ := proc.TaskOf(w.pid).Read("cmdline") // a process that has just exited has no name
+	args := strings.Split(string(line), "\x00")
+	name := filepath.Base(args[0])
+	if i := slices.IndexFunc(args[1:], scriptName.MatchString); i >= 0 {
+		name += " " + scriptName.FindString(args[1+i])
+	}
+	return name
+}
+
+// scriptName matches the end of a script's path. Its directory tells which package a runner.js belongs to.
+var scriptName = regexp.MustCompile(`(?:[\w.-]+/)?[\w.-]+\.(?:[cm]?[jt]s|py|rb|php|sh|jar)$`)
 
 // loaded reports whether the program has loaded the library.
 func (w *watchdog) loaded() bool {

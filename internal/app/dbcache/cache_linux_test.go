@@ -123,6 +123,7 @@ func TestAChangeOfWhatWasUsedIsNamed(t *testing.T) {
 			put(p.T, "app/migrations/__pycache__/1.pyc", "")
 			put(p.T, "app/unread.py", "")
 			put(p.T, "app.log", "more")
+			put(p.T, ".npm/_logs/2-debug-0.log", "")
 			p.Setenv("TMUX_PANE", "%7")
 		},
 		"app/migrations/1.sql has changed":               func(p *project) { keepingTime(p, "app/migrations/1.sql") },
@@ -143,7 +144,7 @@ func TestAChangeOfWhatWasUsedIsNamed(t *testing.T) {
 			p := newProject(t)
 			p.migration.Conditions = map[string]string{"the seed": "1"}
 			check(t, p.migrate("L app/migrations", "R app/migrations/1.sql", "E app/views.py", "R .env", "E current",
-				"E static/a.css", "W static/a.css", "R static/a.css", "W app.log"))
+				"E static/a.css", "W static/a.css", "R static/a.css", "W app.log", "L .npm/_logs"))
 			change(p)
 			p.want(want)
 		})

@@ -57,7 +57,8 @@ type use struct {
 // irrelevant matches the paths that describe a process or the machine, those that runtimes keep for themselves, and
 // holdfast's preload library.
 var irrelevant = regexp.MustCompile(`^/(proc|sys|dev/(fd|pts|tty|std\w+))(/|$)|` +
-	`/(` + bytecodeDir + `|hsperfdata_\w+)(/|$)|/holdfast(-cache-\d+)?/virtual/\w+-[0-9a-f]+/`)
+	`/(` + bytecodeDir + `|hsperfdata_\w+|\.npm/(_logs|_update-notifier-last-checked))(/|$)|` +
+	`/holdfast(-cache-\d+)?/virtual/\w+-[0-9a-f]+/`)
 
 // redundant matches the parts of a path that change nothing. That is not true of "..", which may follow a link.
 var redundant = regexp.MustCompile(`(/\.?)+(/|$)`)

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -42,15 +43,29 @@ func parsePostgresURL(text string) *url.URL {
 	return u
 }
 
+// schemeWithDriver matches a setting of DATABASE_URL whose scheme selects a driver of SQLAlchemy.
+var schemeWithDriver = regexp.MustCompile(`(?m)^\x{FEFF}?\s*(?:export\s+)?DATABASE_URL\s*=\s*["']?(postgres\w*\+\w+)://`)
+
+// ownScheme returns the scheme for DATABASE_URL, with the driver that the user's own value names. That value may be in
+// the file .env, which the libraries that read it rank below the environment.
+func ownScheme() string {
+	settings := "DATABASE_URL=" + os.Getenv("DATABASE_URL")
+	if info, err := os.Stat(".env"); err == nil && info.Mode().IsRegular() && os.Getenv("DATABASE_URL") == "" {
+		text, _ := os.ReadFile(".env") // the program cannot read it either
+		settings = string(text)
+	}
+	if match := schemeWithDriver.FindStringSubmatch(settings); match != nil {
+		return match[1]
+	}
+	return "postgresql"
+}
+
 // PostgresEnvironment returns the environment variables that lead a program to holdfast's own PostgreSQL: at
 // [PostgresAddress], or at the Unix socket in a directory if that is not empty.
 func PostgresEnvironment(socketDir string) []string {
 	host, port, _ := net.SplitHostPort(PostgresAddress)
 	location := PostgresAddress + "/" + wire.ManagedName
-	u := url.URL{Scheme: "postgresql", User: url.User(wire.ManagedName), Host: PostgresAddress, Path: wire.ManagedName}
-	if own := parsePostgresURL(os.Getenv("DATABASE_URL")); own != nil && strings.Contains(own.Scheme, "+") {
-		u.Scheme = own.Scheme // it selects SQLAlchemy's driver
-	}
+	u := url.URL{Scheme: ownScheme(), User: url.User(wire.ManagedName), Host: PostgresAddress, Path: wire.ManagedName}
 	if socketDir != "" {
 		u.RawQuery = url.Values{"host": {socketDir}}.Encode()
 	}

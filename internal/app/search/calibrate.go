@@ -86,7 +86,8 @@ func (c *calibration) steps() (table []row) {
 		c.weighWork, c.weighRefusals, c.judgeCalmRuns,
 	}
 	if !c.suspects { // that search neither plans a fault nor passes
-		steps = append(steps, c.weighRequestsOfSearch, c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm)
+		steps = append(steps,
+			c.weighRequestsOfSearch, c.noteServerError, c.weighMatches, c.tryExtension, c.findPoints, c.followRhythm)
 	}
 	for _, step := range steps {
 		table = append(table, row{phase: step})

@@ -141,7 +141,7 @@ func (w pipeline) objection(alone *outcome) reason {
 	case sender.Stopped:
 		return because(RequestHangs, format.Seconds(alone.Stop), responses)
 	case w.profile.Commands == 1 && (sender.Status != 0 || !facts.Succeeds(alone.Trace, entrance)):
-		return because(RequestFails, responses, describeExit(alone.Trace, entrance))
+		return requestFailure(alone.Trace, entrance)
 	}
 	return reason{}
 }

@@ -65,6 +65,7 @@ const (
 	RunRemark           judge.Reason = judge.RunRemark
 	EndlessProgram      judge.Reason = "endless-program"
 	PostponedWork       judge.Reason = "postponed-work"
+	ServerError         judge.Reason = "server-error"
 	IdleHandler         judge.Reason = "idle-handler"
 	BufferedOutput      judge.Reason = "buffered-output"
 	Lookalikes          judge.Reason = "lookalikes"
@@ -123,7 +124,7 @@ var wording = map[judge.Reason]string{
 	InconclusiveRun: "%s",
 	TwoClocks:       "%s",
 	ProgramFails:    "the program fails without any fault%s",
-	RequestFails:    "the request fails without any fault: %s%s",
+	RequestFails:    "the request fails without any fault: %s%s%s",
 	RequestHangs: "one request alone has not finished after %s of virtual time (%s). " +
 		"The command must exit; if the work takes longer, set --for",
 	IdleServer: "the program listens on port %d and waits for requests, but gets none. " +
@@ -217,7 +218,9 @@ var wording = map[judge.Reason]string{
 	RunRemark:      "%s",
 	EndlessProgram: "what the program does after its first %s: --for sets a longer time",
 	PostponedWork:  "work that a handler postpones by over a minute: --for sets a longer time",
-	IdleHandler:    "the handler of request %d: it neither took a lock nor changed data (%s)",
+	ServerError: "whether a server error is intended: when requests overlap, %s without any fault%s. " +
+		"The invariant does not forbid that, but it may be a race. The run is %s",
+	IdleHandler: "the handler of request %d: it neither took a lock nor changed data (%s)",
 	BufferedOutput: "a crash after an effect, such as sending an email, and before the line that reports it: " +
 		"the program prints only after its last request. " +
 		"If the line stands for an earlier effect, print and flush it right after that effect",

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -56,6 +57,9 @@ func (c *calibration) weighModel(m *serial.Model) (r result) {
 		r.doubt = because(UnlimitedWork, list(unlimited))
 	case len(r.covered.Compared) == 0 && isOnlyInvariant:
 		r.doubt = because(NothingCompared)
+	}
+	if r.doubt.isSet() { // the user must first get the requests to work
+		r.doubt = cmp.Or(c.requestsFail(), r.doubt)
 	}
 	return r
 }

@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -28,7 +27,7 @@ func (service) objection(alone *outcome) reason {
 func (service) activeTime(alone *outcome) time.Duration { return facts.HandlingTime(alone.Trace) }
 
 func (service) failureOf(o *outcome, worker int) reason {
-	return because(RequestFails, describeResponses(o.Trace, worker), describeExit(o.Trace, worker)).shownBy(o)
+	return requestFailure(o.Trace, worker).shownBy(o)
 }
 
 // whyNoLock prefers a doubt, such as a request that fails, because the handler may not have got as far as the lock.
@@ -150,42 +149,4 @@ func (c *calibration) weighRequests() (r result, _ error) {
 		}
 	}
 	return r, nil
-}
-
-// requestsFail returns what is wrong if some request command never succeeds.
-func (c *calibration) requestsFail() reason {
-	for command := range c.Commands {
-		failure, succeeded := reason{}, false
-		for _, o := range c.judged() {
-			for worker := 1; worker <= o.Workers; worker++ {
-				if c.planner.commandOf(o, worker) != command {
-					continue
-				}
-				succeeded = succeeded || facts.Succeeds(o.Trace, worker)
-				if !failure.isSet() {
-					failure = c.planner.workload().failureOf(o, worker)
-				}
-			}
-		}
-		if !succeeded {
-			return failure
-		}
-	}
-	return reason{}
-}
-
-// describeResponses describes a worker's last exchanges with its replica.
-func describeResponses(t *trace.Trace, worker int) string {
-	const maxParts = 6
-	var parts []string
-	for i := range t.Events {
-		e := &t.Events[i]
-		if isHTTP := e.Kind == trace.Received || e.Kind == trace.Response; isHTTP && e.Worker == worker {
-			parts = append(parts, strings.TrimSpace(format.Shorten(e.Shown, format.RequestLength)+" "+e.Body))
-		}
-	}
-	if len(parts) == 0 {
-		return "the server receives no HTTP request"
-	}
-	return "the server " + strings.Join(parts[max(0, len(parts)-maxParts):], ", ")
 }

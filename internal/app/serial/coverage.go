@@ -7,11 +7,16 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// Compared describes all that the model judges.
+// Compared describes all that the model judges. The lines come last, because a report may have no room for a log.
 func (m *Model) Compared() (names []string) {
+	var lines []string
 	for _, shape := range m.shapes() {
-		if m.isCounted(shape) {
-			names = appendNew(names, describe(m.work[shape].item))
+		switch it := m.work[shape].item; {
+		case !m.isCounted(shape):
+		case it.Kind == trace.LineItem:
+			lines = appendNew(lines, describe(it))
+		default:
+			names = appendNew(names, describe(it))
 		}
 	}
 	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
@@ -19,7 +24,7 @@ func (m *Model) Compared() (names []string) {
 			names = appendNew(names, describe(m.examplesOf(object)[0]))
 		}
 	}
-	return names
+	return append(names, lines...)
 }
 
 func appendNew(names []string, name string) []string {

@@ -36,6 +36,9 @@ func (m masks) writesOf(f *facts.Facts) []write {
 		e := &f.Events[i]
 		if e.Kind == trace.File && e.Write && len(e.Objects) > 0 {
 			_, name, _ := strings.Cut(e.Shown, " ")
+			if e.Does(trace.Embedded) {
+				name = strings.TrimPrefix(name, "to ")
+			}
 			all = append(all, write{event: i, at: e.At, target: e.Objects[0], name: name})
 		}
 		for _, table := range changedTables(f, i) {

@@ -50,3 +50,11 @@ func TestAWordAsAPasswordDamagesNothingElse(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAPasswordThatRepeatsItsUser(t *testing.T) {
+	r := NewRedactor(nil, []string{"DATABASE_URL=postgresql://book:book@db/book", "OTHER_URL=redis://x9y8z7:x9y8z7@db"})
+	const text, want = "POST /book, postgresql://book:book@db, x9y8z7", "POST /book, postgresql://book:PASSWORD@db, PASSWORD"
+	if got := r.Redact(text); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -52,12 +52,22 @@ var innerSetting = regexp.MustCompile(`(?:^|[\s;])([\w.-]+)=([^\s;]+)`)
 // learnWithin learns the secrets in a text. A variable of env that stands in the place of a secret holds one.
 func (r *Redactor) learnWithin(text string, env []string) {
 	for _, s := range find(text) {
+		if repeatsUser(text, s) {
+			continue
+		}
 		r.learnFound(text[s.Start:s.End])
 		r.learn(valueOfVariable(text[s.Start:s.End], env))
 	}
 	for _, m := range innerSetting.FindAllStringSubmatch(text, -1) {
 		r.learnSetting(m[1], m[2])
 	}
+}
+
+// repeatsUser reports whether the password of a URL is a plain word that is also its user's name, as in shop:shop@db.
+// Such a word is usually the project's name. Hiding it in every path would break the replay and give the password away.
+func repeatsUser(text string, password Span) bool {
+	word := text[password.Start:password.End]
+	return plainName.MatchString(word) && strings.HasSuffix(text[:password.Start], "://"+word+":")
 }
 
 func (r *Redactor) learnSetting(name, value string) {

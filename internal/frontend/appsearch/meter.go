@@ -92,7 +92,7 @@ func (m *meter) listed(plans int) {
 	m.expected = m.runs + plans
 	m.listedAfter, m.runsBefore = time.Since(m.began), m.runs
 	if isNews {
-		m.explain(m.describe(isSlow, time.Since(m.began)))
+		m.explain("left: " + m.describeRest(time.Since(m.began)))
 	}
 }
 

@@ -1,0 +1,103 @@
+package search
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// requestsFail returns what is wrong if some request command never succeeds.
+func (c *calibration) requestsFail() reason {
+	for command := range c.Commands {
+		failure, succeeded := reason{}, false
+		for _, o := range c.judged() {
+			for worker := 1; worker <= o.Workers; worker++ {
+				if c.planner.commandOf(o, worker) != command {
+					continue
+				}
+				succeeded = succeeded || facts.Succeeds(o.Trace, worker)
+				if !failure.isSet() {
+					failure = c.planner.workload().failureOf(o, worker)
+				}
+			}
+		}
+		if !succeeded {
+			return failure
+		}
+	}
+	return reason{}
+}
+
+// describeResponses describes a worker's last exchanges with its replica.
+func describeResponses(t *trace.Trace, worker int) string {
+	const maxParts = 6
+	var parts []string
+	for i := range t.Events {
+		e := &t.Events[i]
+		if isHTTP := e.Kind == trace.Received || e.Kind == trace.Response; isHTTP && e.Worker == worker {
+			parts = append(parts, strings.TrimSpace(format.Shorten(e.Shown, format.RequestLength)+" "+e.Body))
+		}
+	}
+	if len(parts) == 0 {
+		return "the server receives no HTTP request"
+	}
+	return "the server " + strings.Join(parts[max(0, len(parts)-maxParts):], ", ")
+}
+
+// adviceByStatus has the remedies for the responses that most first attempts get.
+var adviceByStatus = map[int]string{
+	http.StatusUnauthorized: loginAdvice,
+	http.StatusForbidden:    loginAdvice,
+	http.StatusNotFound:     dataAdvice,
+	http.StatusConflict:     dataAdvice,
+}
+
+const (
+	loginAdvice = ". Log in with --prepare, and let the request send the token or the cookie"
+	dataAdvice  = ". If the request needs data, create that with --setup or --prepare"
+)
+
+// requestFailure describes the failing request of a worker.
+func requestFailure(t *trace.Trace, worker int) reason {
+	advice := ""
+	for i := range t.Events {
+		if e := &t.Events[i]; e.Kind == trace.Response && e.Worker == worker {
+			advice = adviceByStatus[e.Status]
+		}
+	}
+	ending := describeExit(t, worker)
+	if advice != "" && t.Exit(worker).Status == 0 { // the output would only repeat the response
+		ending = ""
+	}
+	return because(RequestFails, describeResponses(t, worker), ending, advice)
+}
+
+// noteServerError reports a request that is answered with 500 only when it meets a rival. Often a constraint has
+// rejected the loser of a race, which leaves the data intact. But a lock's timeout may look the same.
+func (c *calibration) noteServerError() (r result, _ error) {
+	isServerError := func(e *trace.Event) bool { return e.Status == http.StatusInternalServerError }
+	if !c.mayPass() {
+		return r, nil
+	}
+	for _, o := range c.together {
+		if i := o.Find(isServerError); i >= 0 {
+			worker := o.Events[i].Worker
+			r.omit(ServerError, describeResponses(o.Trace, worker), describeException(o.Trace), c.Replay(&o.plan))
+			break
+		}
+	}
+	return r, nil
+}
+
+// describeException returns the end of a sentence about the first exception of a run, or "".
+func describeException(t *trace.Trace) string {
+	i := t.Find(func(e *trace.Event) bool { return e.Got(trace.Exception) })
+	if i < 0 {
+		return ""
+	}
+	e := &t.Events[i]
+	return ": " + strings.TrimSpace(format.Shorten(e.Shown, format.RequestLength)+" "+e.Line)
+}
