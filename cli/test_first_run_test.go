@@ -17,6 +17,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         redis.Redis().get("session:7")
         body = ("<b>not logged in</b> with " + os.environ["API_TOKEN"]).join(["error: ", "\n"]).encode()
+        body += b'{"password":\n "' + bytes.fromhex("68756e74657232") + b'"}'
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -46,7 +47,7 @@ func TestARefusedRequestIsShownAtOnce(t *testing.T) {
 	if !strings.Contains(r.errs, response) || !strings.Contains(page, "&lt;b&gt;not logged in") {
 		t.Errorf("the first run or the page lacks the response:\n%s\n%s", r.errs, page)
 	}
-	if strings.Contains(r.out+r.errs+page, token) {
+	if strings.Contains(r.out+r.errs+page, token) || strings.Contains(r.out+r.errs+page, "hunter2") {
 		t.Errorf("the secret is shown:\n%s%s", r.out, r.errs)
 	}
 }

@@ -62,3 +62,10 @@ func TestKeptDatabaseNeedsItsInputs(t *testing.T) {
 		t.Errorf("in another checkout:\n%s%s", restored.errs, restored.out)
 	}
 }
+
+func TestKeptDatabaseHasNoCompressedSecret(t *testing.T) {
+	dir, search := keptProject(t)
+	const migrate = `--migrate=psql -qX -f sql/1.sql ` +
+		`-c "CREATE TABLE settings AS SELECT '{key: $API_TOKEN, ' || repeat('abc ', 600) AS json"`
+	search(dir, []string{"API_TOKEN=zq81Lk29dPw07xYt"}, migrate).want(t, reports.ExitViolation, notKept, "a secret")
+}

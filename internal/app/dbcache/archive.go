@@ -47,6 +47,9 @@ func (c *Cache) write(m *Migration, kept *manifest, dir string) error {
 	return os.Rename(file.Name(), filepath.Join(c.dir, name))
 }
 
+var errSecret = errors.New("it contains a secret of your environment or your commands. " +
+	"Give the test a plain word instead")
+
 // entryWriter writes the files of an entry, as long as they have no secret and there is room.
 type entryWriter struct {
 	*zip.Writer
@@ -97,8 +100,7 @@ func (w *entryWriter) add(name string, content []byte) error {
 	case w.room < 0:
 		return errors.New("it is larger than the cache")
 	case w.migration.Secrets.OccursIn(content):
-		return errors.New("it contains a secret of your environment or your commands. " +
-			"Give the test a plain word instead")
+		return errSecret
 	}
 	to, err := w.Create(name)
 	if err == nil {

@@ -8,6 +8,7 @@ package dbcache
 import (
 	"archive/zip"
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -63,6 +64,9 @@ func (c *Cache) Load(m *Migration, dir string, details any) (isFound bool, chang
 		switch {
 		case err != nil:
 			_ = os.RemoveAll(dir) // the migration does not use it
+			if errors.Is(err, zip.ErrFormat) || errors.Is(err, zip.ErrChecksum) {
+				_ = os.Remove(path) // another search may have done so
+			}
 			d = difference{text: fmt.Sprintf("the kept database cannot be read (%v)", err)}
 		case d.text == "":
 			_ = os.Chtimes(path, time.Now(), time.Now()) // it only postpones the eviction
@@ -98,6 +102,9 @@ func load(path string, m *Migration, dir string, details any) (difference, error
 // Store keeps the data in a directory as the result of a migration that has succeeded, with details that can be
 // encoded as JSON. The error explains why it does not.
 func (c *Cache) Store(m *Migration, u *Usage, dir string, details any) error {
+	if u.SendsSecret {
+		return errSecret
+	}
 	kept, err := m.newManifest(u)
 	if err != nil {
 		return err

@@ -255,6 +255,7 @@ func TestADamagedEntryIsNotUsed(t *testing.T) {
 	if got := p.load(); !strings.HasSuffix(got, "checksum error)") {
 		t.Errorf("got %q", got)
 	}
+	p.want("") // the entry is gone
 	check(t, p.migrate())
 	p.want("reused")
 }

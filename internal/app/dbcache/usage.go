@@ -18,6 +18,8 @@ import (
 type Usage struct {
 	// Unseen, if not empty, is a way in which the migration may have used paths that the list lacks.
 	Unseen string
+	// SendsSecret is true if it has sent a secret to the server, which may have compressed it beyond recognition.
+	SendsSecret bool
 
 	// scratch is holdfast's own directory, in which nothing is an input.
 	scratch string

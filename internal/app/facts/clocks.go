@@ -60,7 +60,7 @@ func (f *Facts) ReadOfRealTime() int {
 			return stamp.Table == "" || slices.Contains(e.Objects, stamp.Table)
 		}
 		isVirtual := f.VirtualDatabaseClock && e.Kind.HasVirtualClock()
-		returnsRows := e.Does(trace.Select) && len(e.Objects) > 0 && !e.Got(trace.Unchanged|trace.Failed)
+		returnsRows := e.Does(trace.Select) && !e.Got(trace.Unchanged|trace.Failed)
 		return returnsRows && !isVirtual && slices.ContainsFunc(f.RealClock.Stamped, isInTable)
 	})
 }

@@ -185,7 +185,9 @@ func observeRequests(worker int, sender, replica *loopback) {
 			failed = o.Status >= http.StatusInternalServerError
 		}
 		if body := decoder.Body(); r.Calm && len(body) > shown {
-			text := format.Body(r.app.redact(c.normalize(string(body))))
+			// A secret may begin on the line after its name.
+			oneLine := strings.Join(strings.Fields(r.app.redact(c.normalize(string(body)))), " ")
+			text := format.Body(r.app.redact(oneLine))
 			r.update(response, func(e *trace.Event, _ *rawEvent) { e.Body = text })
 			shown = len(body)
 		}

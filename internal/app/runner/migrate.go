@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 // Migration is what is known of a migration that has succeeded.
@@ -21,11 +22,15 @@ type Migration struct {
 	Remarks []string
 	// ReadsServerFiles is true if a statement may have made the server read a file.
 	ReadsServerFiles bool
+	// SendsSecret is true if a request has a secret. The server may store it in a form that no search finds.
+	SendsSecret bool
+
+	secrets secret.Redactor
 }
 
 // Migrate runs [App.Setup] alone, as the migration of a database.
-func (a *App) Migrate(s Setting) (Migration, error) {
-	m := &Migration{}
+func (a *App) Migrate(s Setting, secrets secret.Redactor) (Migration, error) {
+	m := &Migration{secrets: secrets}
 	s.Fresh, s.migration = true, m
 	t := a.Run(plan.Plan{}, s)
 	switch {
@@ -51,10 +56,13 @@ var serverFileUses = []*regexp.Regexp{
 	regexp.MustCompile(`file_fdw\b`),
 }
 
-// noteServerFiles looks at what a migration sends to a server.
-func (r *run) noteServerFiles(request []byte) {
+// inspectMigration looks at what a migration sends to a server.
+func (r *run) inspectMigration(request []byte) {
 	if !r.setting.migrates() {
 		return
+	}
+	if r.setting.migration.secrets.OccursIn(request) {
+		r.locked(func() { r.setting.migration.SendsSecret = true })
 	}
 	lower := bytes.ToLower(request)
 	if slices.ContainsFunc(serverFileUses, func(use *regexp.Regexp) bool { return use.Match(lower) }) {

@@ -123,7 +123,7 @@ func (t *tap) noteRead(b []byte) {
 	request := t.decoder.Request(b)
 	t.mu.Unlock()
 	r := t.client.run
-	r.noteServerFiles(b)
+	r.inspectMigration(b)
 	r.locked(func() {
 		log := &t.client.acting().log
 		log.read.add(t.kind, request)

@@ -16,7 +16,7 @@ func (c *calibration) announce(o *outcome) {
 		c.FirstRun(finding.Overview(facts.Examine(o.Trace, c.profile)))
 	}
 	c.notices.firstRun = true
-	isNews := !c.notices.broken && c.control != nil && o.Workers > 1 && o.IsBroken() && !c.suspects && !c.weighsDamage
+	isNews := !c.notices.broken && c.control != nil && o.Workers > 1 && o.IsBroken()
 	if isNews && c.Broken != nil {
 		c.notices.broken = true
 		message, _, _ := strings.Cut(o.Broken, "\n")

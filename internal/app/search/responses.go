@@ -79,7 +79,7 @@ func requestFailure(t *trace.Trace, worker int) reason {
 // rejected the loser of a race, which leaves the data intact. But a lock's timeout may look the same.
 func (c *calibration) noteServerError() (r result, _ error) {
 	isServerError := func(e *trace.Event) bool { return e.Status == http.StatusInternalServerError }
-	if !c.mayPass() {
+	if !c.mayPass() || c.alone.Any(isServerError) {
 		return r, nil
 	}
 	for _, o := range c.together {

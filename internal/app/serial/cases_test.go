@@ -27,7 +27,7 @@ type cases struct {
 	model   *serial.Model
 }
 
-var leftKey = regexp.MustCompile(`(?m)^leaves ((\S+) (=|has) (.*))\n?`)
+var leftKey = regexp.MustCompile(`(?m)^leaves ((\S+)(?: (\S+))? (=|has) (.*))\n?`)
 
 var callBody = regexp.MustCompile(`(?m)^sends (.*)\n?`)
 
@@ -39,8 +39,8 @@ func addState(t *trace.Trace, text string) {
 	t.Observed = true
 	for _, m := range leftKey.FindAllStringSubmatch(text, -1) {
 		t.Items = append(t.Items, trace.Item{
-			Kind: trace.KeyItem, Object: m[2], Name: m[2], Text: m[2], Content: m[4], Shown: m[1],
-			IsElement: m[3] == "has",
+			Kind: trace.KeyItem, Object: m[2], Name: m[2], Text: m[2], Field: m[3], Content: m[5], Shown: m[1],
+			IsElement: m[4] == "has",
 		})
 	}
 	bodies := callBody.FindAllStringSubmatch(text, -1)

@@ -148,7 +148,9 @@ var clientCredentials = regexp.MustCompile(`grant_type\W+client_credentials`)
 func (m *Model) effectOf(r reference, it item) (e effect, isWork bool) {
 	if it.isData() {
 		o := cmp.Or(m.objects[it.object], &object{})
-		listsWorkers := m.recurs(it) && it.Field != "" && !o.isLocked
+		// One consumer does all jobs of a serial run, so no such run shows what a second one adds to a registry.
+		mayGrowWithReplicas := m.recurs(it) || (o.guard == gated && !m.hasArrivals())
+		listsWorkers := mayGrowWithReplicas && it.Field != "" && !o.isLocked
 		return effect{item: it, guard: o.guard, isLocked: o.isLocked}, o.guard != unguarded && !listsWorkers
 	}
 	e = effect{item: it, guard: protected, isLocked: r.IsLocked(it.Event)}

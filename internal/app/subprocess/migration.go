@@ -77,7 +77,8 @@ func (m *migration) run(a *runner.App, s runner.Setting, o *Options) (result mig
 	}
 	command := a.Setup.(*Command)
 	command.env, command.hidden = []string{m.usage.Variable()}, m.Hidden()
-	ran, err := a.Migrate(s)
+	ran, err := a.Migrate(s, m.Secrets)
+	m.usage.SendsSecret = ran.SendsSecret
 	switch {
 	case len(o.Real) > 0:
 		m.usage.Unseen = "the migration may use a server of --real"

@@ -10,7 +10,7 @@ func TestFieldsThatAreNamedLikeSecrets(t *testing.T) {
 		`{"pin": "#", "seat": 7}`, `{"seat":7,"pin":#}`, `curl -d "{\"pin\": \"#\"}" h`, `{'cardPin': b'#'}`,
 		`{"card": {"cvc": #}}`, `{"body": "seat=7&otp_code=#"}`, `{"password_new": "#"}`, `{"pin"=>"#"}`,
 		"curl -d pin=#&seat=7 h", "curl -F 'card[cvv]=#' h", "curl -d token=# h", "http h pin:=#", "/pay?seat=7&pin=#",
-		"<card><pin>#</pin></card>", "{ seat: 7, pin: '#' }", "Card(passcode=#)",
+		"<card><pin>#</pin></card>", "{ seat: 7, pin: '#' }", "Card(passcode=#)", `{"jwt": "#"}`,
 	} {
 		want := strings.Replace(form, "#", Word, 1)
 		if got := Redact(strings.Replace(form, "#", "4821", 1)); got != want {

@@ -50,8 +50,8 @@ var patterns = []struct {
 	},
 	// A string in JSON
 	{
-		hasAny("token", "authorization", "session", "pwd"),
-		regexp.MustCompile(`(?i)["'][\w-]*(?:token|authorization|session[_-]?id|\bpwd)\\?["'][ \t]*:[ \t]*` +
+		hasAny("token", "authorization", "session", "pwd", "jwt"),
+		regexp.MustCompile(`(?i)["'][\w-]*(?:token|jwt|authorization|session[_-]?id|\bpwd)\\?["'][ \t]*:[ \t]*` +
 			`(?:` + quoted + `)`),
 	},
 	{
@@ -113,7 +113,7 @@ var notASecret = regexp.MustCompile(`(?i)^(?:failed|failure|error|err|command|re
 // redacted thousands of times in a run.
 var hints = []string{
 	"@", "pass", "pwd", "secret", "credential", "auth", "token", "bearer", "basic", "-cli", "mysql", "mariadb", "curl",
-	"api", "access", "private", "encryption", "key=", "sig", "--header", "cookie", "session", "identified",
+	"api", "access", "private", "encryption", "key=", "sig", "--header", "cookie", "session", "identified", "jwt",
 }
 
 // Span is the position of a secret in a text.
