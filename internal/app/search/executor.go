@@ -136,14 +136,14 @@ func (x *executor) runBatch(plans []plan.Plan) []*trace.Trace {
 	traces := x.run(batch)
 	for i, t := range traces {
 		x.program.log.add(batch.Jobs[i], t)
-		traces[i] = x.compare(batch.Jobs[i], t)
+		traces[i] = x.compare(t)
 	}
 	return traces
 }
 
 // compare returns a trace with the verdict of the serial runs, if the search has those. The trace may be nil.
-func (x *executor) compare(j Job, t *trace.Trace) *trace.Trace {
-	if t == nil || x.program.model == nil || j.Experiment.IsSerial {
+func (x *executor) compare(t *trace.Trace) *trace.Trace {
+	if t == nil || x.program.model == nil {
 		return t
 	}
 	return x.program.model.Judge(t, !x.program.suspects)
@@ -167,7 +167,7 @@ func (x *executor) execute(j Job) (*outcome, error) {
 		x.budget.abandoned = true
 		return nil, errStop
 	}
-	o := x.judge(j.Plan, x.compare(j, t))
+	o := x.judge(j.Plan, x.compare(t))
 	o.isRecalled = isRecalled
 	if x.needsExactRun(o) {
 		j.Exact = true
@@ -229,7 +229,7 @@ func (x *executor) giveUp(o *outcome, j Job) error {
 		}
 	}
 	code := InconclusiveRun
-	if cmp.Or(o.Unknown, o.Error) == "" && o.facts.ClocksMeet() >= 0 {
+	if cmp.Or(o.Unknown, o.Error) == "" { // a run that has ended well lacks a verdict only for this reason
 		code = TwoClocks
 	}
 	x.setProblem(o, because(code, o.result().Reason))

@@ -20,7 +20,7 @@ import (
 func (c *calibration) stopAtObstacle() (result, error) {
 	// Further commands may do the work, and a Go function may do it in memory.
 	mayWorkUnseen := c.Commands > 1 || c.alone.InProcess
-	if c.Only != nil || mayWorkUnseen || !c.hasObstacle(c.first) || !c.hasObstacle(c.alone) {
+	if c.Only != nil || mayWorkUnseen || !c.hasObstacle(c.alone) || !c.hasObstacle(c.first) {
 		return result{}, nil
 	}
 	all := c.alone

@@ -72,7 +72,7 @@ func (l *runLog) forget() {
 func (l *runLog) plainJobs() (jobs []Job) {
 	for _, r := range l.runs {
 		j := r.job
-		isPlain := j.Experiment.IsZero() && !j.Reseeded && !j.Fresh && j.Plan.Probe == 0
+		isPlain := j.Experiment.IsZero() && !j.Fresh && j.Plan.Probe == 0
 		if isPlain && slices.Contains(l.earlier[keyOf(j)], r.trace) {
 			jobs = append(jobs, j)
 		}

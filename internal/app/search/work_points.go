@@ -21,7 +21,9 @@ func (w pipeline) faultPoints(c *calmRuns) (points []point) {
 	add := func(p point) {
 		i := slices.IndexFunc(points, p.equal)
 		if i >= 0 {
-			points[i].endsWork = points[i].endsWork || p.endsWork
+			if p.endsWork {
+				points[i].endsWork = true
+			}
 			return
 		}
 		points = append(points, p)
