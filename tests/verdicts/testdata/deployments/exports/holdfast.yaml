@@ -1,0 +1,5 @@
+test:
+  procfile: Procfile
+  outbound: true
+  request: curl -s -X POST localhost:$PORT/exports/7
+  once: 'Subject: Export \d+'

@@ -1,0 +1,1 @@
+CREATE TABLE reminders (appointment int PRIMARY KEY, status text NOT NULL DEFAULT 'pending');
