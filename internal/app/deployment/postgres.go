@@ -44,7 +44,8 @@ func parsePostgresURL(text string) *url.URL {
 }
 
 // schemeWithDriver matches a setting of DATABASE_URL whose scheme selects a driver of SQLAlchemy.
-var schemeWithDriver = regexp.MustCompile(`(?m)^\x{FEFF}?\s*(?:export\s+)?DATABASE_URL\s*=\s*["']?(postgres\w*\+\w+)://`)
+var schemeWithDriver = regexp.MustCompile(
+	`(?m)^\x{FEFF}?\s*(?:export\s+)?DATABASE_URL\s*=\s*["']?(postgres\w*\+\w+)://`)
 
 // ownScheme returns the scheme for DATABASE_URL, with the driver that the user's own value names. That value may be in
 // the file .env, which the libraries that read it rank below the environment.
