@@ -47,12 +47,12 @@ var rowCases = [][2]string{
 
 	{"DROP SCHEMA public CASCADE; CREATE ROLE plain; CREATE SCHEMA s AUTHORIZATION plain", ""},
 	{"SET ROLE plain; SET search_path = ''; CREATE TABLE s.\"A b\" (a int PRIMARY KEY)", ""},
-	{`INSERT INTO s."A b" VALUES (0)`, "insert A b(0)"},
+	{`INSERT INTO s."A b" VALUES (0)`, "insert s.A b(0)"},
 	{"BEGIN", ""},
 	{`INSERT INTO s."A b" SELECT generate_series(1, 5000)`, "50 rows; more"},
 	{`DELETE FROM s."A b" WHERE a = 1`, "more"},
 	{"COMMIT", "more"},
-	{`DELETE FROM s."A b" WHERE a = 2`, "delete A b(2)"},
+	{`DELETE FROM s."A b" WHERE a = 2`, "delete s.A b(2)"},
 
 	// This fails if a tool would see a trigger.
 	{`SELECT 1 / (count(*) = 0)::int FROM pg_trigger WHERE NOT tgisinternal`, ""},

@@ -118,7 +118,10 @@ func firstAction(f *facts.Facts, h *facts.Hold, uses facts.Data, duplicate int) 
 	switch {
 	case duplicateIsHolders && (first < 0 || duplicate < uses[first].Event):
 		return duplicate
-	case first >= 0 && uses[first].Writes:
+	case first < 0:
+	case uses[first].Writes:
+		return uses[first].Event
+	case duplicateIsHolders && f.ChangesNothing(uses[first].Event): // the rival has made that write too
 		return uses[first].Event
 	}
 	return -1

@@ -100,7 +100,11 @@ func (c *calibration) explainObstacle() (result, error) {
 	f := facts.Examine(c.alone.Trace, c.profile)
 	r.unproven = c.whyNoWork(f)
 	if refusal, ok := firstRefusal(f.Trace, anyRefusal); ok {
+		code := r.unproven.code
 		r.unproven = c.becauseRefused(r.unproven.fact(), refusal)
+		if code == NoLock { // scripts rely on this code for a job without a lock
+			r.unproven.code = code
+		}
 	} else if query := f.ReadOfRealTime(); query >= 0 && !allFail(c.alone) {
 		r.unproven = because(TwoClocks, r.unproven.fact()+". "+describeRealTime(&f.Events[query]))
 	}
