@@ -130,6 +130,9 @@ func refusalBefore(f *facts.Facts, since time.Duration, event int) (failure fail
 		if request.Worker != e.Worker {
 			continue
 		}
+		if takesOver(f, i) {
+			break
+		}
 		var key trace.Key
 		if f.IsRefused(i) {
 			key = f.LockAt(i)
@@ -149,6 +152,13 @@ func refusalBefore(f *facts.Facts, since time.Duration, event int) (failure fail
 		}
 	}
 	return failure
+}
+
+// takesOver reports whether a request atomically takes what a lock's key holds, as the recovery of an abandoned job
+// does. Its worker then acts by that right, whatever it was refused earlier.
+func takesOver(f *facts.Facts, event int) bool {
+	isClaimOfLock := f.TouchesLock(event) && f.Events[event].Does(trace.Claim)
+	return isClaimOfLock && !f.ChangesNothing(event)
 }
 
 // unacknowledgedHold returns the hold that a worker never learned of: its last lock request before the event

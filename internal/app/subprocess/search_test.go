@@ -291,8 +291,10 @@ func TestAdviceAppliesToTheCase(t *testing.T) {
 		return c
 	}
 	runCases(t, map[string]searchCase{
-		"a named pipe": advice(
-			searchCase{worker: "import os\nos.mkfifo(DIR + '/pipe')\nopen(DIR + '/pipe').read()"}, "The process is python"),
+		"a named pipe": {
+			worker: "import os\nos.mkfifo(DIR + '/pipe')\nopen(DIR + '/pipe').read()", once: "sent",
+			code: judge.ExitUnknown, unknown: search.InconclusiveRun, has: []string{"The process is python"},
+		},
 		"a second Redis":         advice(searchCase{worker: connect(6380)}, "--redis 127.0.0.1:6380", "--real"),
 		"Redis at an odd port":   advice(searchCase{worker: connect(9)}, "--redis 127.0.0.1:9", "--real"),
 		"a database":             advice(searchCase{worker: connect(5432)}, "--real"),
