@@ -42,8 +42,14 @@ func hasAskedAgain(f *facts.Facts, h *facts.Hold, event int) bool {
 	thread := f.Events[event].Thread // a printed line has none
 	for i := h.Acquire + 1; i < event; i++ {
 		e := &f.Events[i]
-		isSameCaller := e.Worker == h.Worker && (thread == "" || e.Thread == thread)
-		if isSameCaller && e.At > h.To && !askedFor(f, i).IsZero() {
+		if e.Worker != h.Worker || e.At <= h.To {
+			continue
+		}
+		key := askedFor(f, i)
+		// The hold of another thread on another lock says nothing about this thread's work.
+		isOtherWork := thread != f.Events[h.Acquire].Thread && key != h.Key
+		isSameCaller := thread == "" || e.Thread == thread
+		if !key.IsZero() && (isSameCaller || isOtherWork) {
 			return true
 		}
 	}

@@ -29,7 +29,8 @@ func (f *Facts) ThreadInterleavings() (all []Interleaving) {
 // request comes twice: read, read, write, write.
 func (f *Facts) readBefore(earlier Data, first, second Use) (read Use, ok bool) {
 	a, b := &f.Events[first.Event], &f.Events[second.Event]
-	if !first.Writes || !second.Writes || f.ChangeOtherRows(first, second) {
+	isRepeated := second.Futile && b.Does(trace.Claim) // the second SADD of one member changes nothing
+	if !first.Writes || !(second.Writes || isRepeated) || f.ChangeOtherRows(first, second) {
 		return Use{}, false
 	}
 	if a.Thread != b.Thread && b.Line != "" {
