@@ -89,6 +89,7 @@ func (m *machine) search(batches string) (got string) {
 			m.t.Errorf("%s: %d runs were counted", text, done)
 		}
 	}
+	synctest.Wait() // the last guesses may still be starting
 	return got
 }
 
