@@ -122,7 +122,7 @@ func (w *watchdog) command() string {
 	return name
 }
 
-// scriptName matches the end of a script's path. Its directory tells which package a runner.js belongs to.
+// scriptName matches the end of a script's path. Its directory identifies the package of a runner.js.
 var scriptName = regexp.MustCompile(`(?:[\w.-]+/)?[\w.-]+\.(?:[cm]?[jt]s|py|rb|php|sh|jar)$`)
 
 // loaded reports whether the program has loaded the library.

@@ -46,7 +46,7 @@ func hasAskedAgain(f *facts.Facts, h *facts.Hold, event int) bool {
 			continue
 		}
 		key := askedFor(f, i)
-		// The hold of another thread on another lock says nothing about this thread's work.
+		// The hold of another thread on another lock is unrelated to this thread's work.
 		isOtherWork := thread != f.Events[h.Acquire].Thread && key != h.Key
 		isSameCaller := thread == "" || e.Thread == thread
 		if !key.IsZero() && (isSameCaller || isOtherWork) {

@@ -79,7 +79,7 @@ func describe(path string, before, now fileState) string {
 // files has the hashes of the files that have been read, by their paths.
 type files map[string]fileState
 
-// state returns the state of a path. The known state is an earlier one, which also says whether to list a directory.
+// state returns the state of a path. The known state is an earlier one, and decides whether a directory is listed.
 func (f files) state(path string, known fileState) fileState {
 	s := fileState{IsListed: known.IsListed}
 	link, _ := os.Readlink(path)             // most paths are no links

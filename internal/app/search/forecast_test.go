@@ -46,7 +46,7 @@ func (f *forecasting) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	return traces
 }
 
-// watch returns what a worker is told about the locks at the end of a run.
+// watch returns what a worker receives about the locks at the end of a run.
 func watch(t *trace.Trace, p *facts.Profile) string {
 	w := facts.NewWatcher(p)
 	acquire, isLeft := w.LeftBehind(t)

@@ -186,7 +186,7 @@ func (r Redactor) Find(text string) []Span {
 // FindKnown is like [Redactor.Find], but finds only the secrets that are known by value.
 func (r Redactor) FindKnown(text string) []Span { return merge(occurrences(text, r.known)) }
 
-// mayBeName matches a secret that cannot be told from the name of a table, a user or a database.
+// mayBeName matches a secret that cannot be distinguished from the name of a table, a user or a database.
 var mayBeName = regexp.MustCompile(`^(.{0,7}|[a-z_]{0,15})$`)
 
 // OccursIn reports whether binary data has a secret that is known by value, and is not short or a plain word.
