@@ -156,7 +156,7 @@ func claimIgnored(f *facts.Facts) *Evidence {
 	}
 	for _, work := range [][2]int{{first, second}, {second, first}} {
 		won, lost := lastWriteBefore(f, work[0]), lastWriteBefore(f, work[1])
-		if min(won, lost) < 0 || !f.Beats(won, lost) {
+		if min(won, lost) < 0 || !f.Beats(won, lost) || mayRecordDecision(f, lost) {
 			continue
 		}
 		evidence := at(lost, "This write changed nothing, because w%d had made it first. "+
@@ -165,6 +165,22 @@ func claimIgnored(f *facts.Facts) *Evidence {
 		return evidence
 	}
 	return nil
+}
+
+// mayRecordDecision reports whether a write follows its worker's read of the same key. A command such as SADD is also
+// an ordinary write, so the read may have decided, and nothing shows that the write was meant as a claim.
+//
+//	w2   SCARD -> 1   SADD 2 -> 0   work
+func mayRecordDecision(f *facts.Facts, write int) bool {
+	if !f.Events[write].Does(trace.Claim) {
+		return false
+	}
+	for i := write - 1; i >= 0; i-- {
+		if e := &f.Events[i]; e.Worker == f.Events[write].Worker && f.ShareObject(i, write) {
+			return e.Does(trace.Read)
+		}
+	}
+	return false
 }
 
 // lastWriteBefore returns the last request in which the worker of an event has tried to change data, or -1.
