@@ -129,7 +129,8 @@ func (l *loadChecker) idle(client string) []Found {
 		renews := s.Moved > 0 && facts.OwnerOf(s.Owner) == client
 		cleaning := s.T <= cleans ||
 			last.a.Doubtful() && s.T <= to+int64(f.History.Header.TTL)/orphanGrace && f.disturbed(client, s.Node, last.From, s.T)
-		if f.HeldUp(client, s.Node, s.T) || cleaning && !(renews && f.Keys.Home(s.Key)) {
+		isDelayed := f.HeldUp(client, s.Node, s.T) || f.QueuedBehindReply(client, s.Node, s.T)
+		if isDelayed || cleaning && !(renews && f.Keys.Home(s.Key)) {
 			continue
 		}
 		l.idleCommands++

@@ -17,6 +17,11 @@ func TestLoad(t *testing.T) {
 		}
 		return events
 	}
+	delayedReply := func(link string) []history.Event {
+		start := hit(0, 1, history.Start, "strike", link)
+		start.Nemesis.Deed = "delay-reply"
+		return []history.Event{start, hit(0.1, 1, history.Stop, "strike", link)}
+	}
 	storm := join(taken(1, "c1", 1, "c1#1"))
 	for i := range 200 {
 		storm = append(storm, server(1+float64(i)*0.01, "n1", "c1", "GET", "c1#1", 9.9-float64(i)*0.01))
@@ -69,6 +74,10 @@ func TestLoad(t *testing.T) {
 		{name: "sent as the release returned, with a short TTL", want: Pass,
 			history: with(basicHistory(join(grant(1, "c1", 1), invoke(2, "c1", history.Release, 1), ok(2.1, "c1", history.Release, 1), renewals("c1", 2.1004, 2.1005, 2.1006), final(20))...), func(h *history.Header) { h.TTL = ttl / 100 })},
 		{name: "held up by a slow link", want: Pass, history: basicHistory(join(hit(0, 1, history.Start, "delay", "c1->n1"), hit(0.5, 1, history.Stop, "delay", "c1->n1"), held, renewals("c1", 3.3, 6.6, 9.9), final(20))...)},
+		{name: "queued behind a delayed reply", want: Pass,
+			history: basicHistory(join(delayedReply("c1->n1"), held, renewals("c1", 3.3, 6.6, 9.9), final(20))...)},
+		{name: "and not behind another client's", want: Violation, kind: AfterRelease, ops: []int{11, 12, 13},
+			history: basicHistory(join(delayedReply("c2->n1"), held, renewals("c1", 3.3, 6.6, 9.9), final(20))...)},
 		{name: "a client that still asks", want: Pass, history: basicHistory(join(held, invoke(3.2, "c1", history.Acquire, 3), renewals("c1", 3.3, 6.6, 9.9), fail(10, "c1", history.Acquire, 3))...)},
 		{name: "a library that is still in its call", want: Pass, history: basicHistory(join(held, givenUp(3.1, 3.2), muchLater, final(20))...)},
 		{name: "and that has answered since", want: Violation, kind: AfterRelease, ops: []int{15, 16, 17},

@@ -57,18 +57,23 @@ type ownershipChecker struct {
 	byToken map[string][]*facts.Acquisition
 	// shared holds the tokens already reported as shared.
 	shared map[string]bool
-	// writers are the clients that created a key with each token, and creators all of them.
-	writers  map[string][]string
+	// writers are the clients that created each key with each token, and creators all of them.
+	writers  map[keyToken][]string
 	creators map[string]bool
 	found    []Found
 }
 
+// keyToken is a token in a key. Clients share a token only in one key: if each has a key of its own, as the readers
+// of some locks do, the key's name identifies the owner and its value may be a constant.
+type keyToken struct{ key, token string }
+
 func (o *ownershipChecker) findWriters() {
-	o.writers, o.creators = map[string][]string{}, map[string]bool{}
+	o.writers, o.creators = map[keyToken][]string{}, map[string]bool{}
 	for i := range o.facts.Keys.Touches {
 		s := &o.facts.Keys.Touches[i]
-		if s.Before == "" && s.Wrote() && s.Sure && s.Writes() && !slices.Contains(o.writers[s.Owner], s.Client) {
-			o.writers[s.Owner], o.creators[s.Client] = append(o.writers[s.Owner], s.Client), true
+		written := keyToken{s.Key, s.Owner}
+		if s.Before == "" && s.Wrote() && s.Sure && s.Writes() && !slices.Contains(o.writers[written], s.Client) {
+			o.writers[written], o.creators[s.Client] = append(o.writers[written], s.Client), true
 		}
 	}
 }
@@ -76,7 +81,7 @@ func (o *ownershipChecker) findWriters() {
 // mistookToken reports whether a command changed another client's key because both clients
 // use one token. A plain DEL outside an acquire compares no token: distinct ones would not help.
 func (o *ownershipChecker) mistookToken(s *facts.Touch) bool {
-	writers := o.writers[s.Before]
+	writers := o.writers[keyToken{s.Key, s.Before}]
 	if len(writers) < 2 || o.creators[s.Client] && !slices.Contains(writers, s.Client) {
 		return false
 	}
@@ -99,7 +104,8 @@ func (o *ownershipChecker) judge(s *facts.Touch) {
 
 // fresh checks the creation of a key. Its token must not be one that another client has written.
 func (o *ownershipChecker) fresh(s *facts.Touch) {
-	if facts.OwnerOf(s.Owner) == s.Client || facts.OwnerOf(s.Owner) == "?" || o.shared[s.Owner] {
+	isOwnKey := len(o.writers[keyToken{s.Key, s.Owner}]) < 2
+	if facts.OwnerOf(s.Owner) == s.Client || facts.OwnerOf(s.Owner) == "?" || isOwnKey || o.shared[s.Owner] {
 		return
 	}
 	o.shared[s.Owner] = true

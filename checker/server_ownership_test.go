@@ -49,6 +49,13 @@ func TestOwnership(t *testing.T) {
 			history: basicHistory(join(taken(1, "c1", 1, "c1#1"), given(5, "c1", 1), taken(7, "c2", 2, "c1#1"), given(8, "c2", 2))...)},
 		{name: "one value on a key of each client is no token", want: Unknown,
 			history: basicHistory(invoke(0, "c1", history.Acquire, 1), keyed(server(1, "n1", "c1", "SET", "c1#1", 10), "lock:a:alive:1"), keyed(server(2, "n1", "c2", "SET", "c1#1", 10), "lock:a:alive:2"))},
+		{name: "a reader renews another's key, whose value is the same for all", want: Violation, kind: ForeignExtend,
+			ops: []int{6}, history: with(basicHistory(
+				invoke(0, "c1", history.Acquire, 1), keyed(server(0.5, "n1", "c1", "EVALSHA", "c1#1", 10), "lock:a:1"),
+				ok(1, "c1", history.Acquire, 1), invoke(2, "c2", history.Acquire, 2),
+				keyed(server(2.5, "n1", "c2", "EVALSHA", "c1#1", 10), "lock:a:2"), ok(3, "c2", history.Acquire, 2),
+				keyed(server(5, "n1", "c2", "EVALSHA", "c1#1", 10), "lock:a:1"),
+			), func(h *history.Header) { h.Kind = history.KindRW })},
 		{name: "a script deletes another's key that has the shared token", want: Violation, kind: SharedToken, ops: []int{4},
 			history: basicHistory(join(taken(1, "c1", 1, "c1#1"), gone(10.951, "n1", "", history.Expired), server(12, "n1", "c2", "SET", "c1#1", 10), gone(13, "n1", "c1", "EVALSHA"))...)},
 		{name: "a plain DEL compares no token, shared or not", want: Violation, kind: ForeignDelete, ops: []int{5},

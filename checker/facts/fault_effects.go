@@ -97,6 +97,13 @@ func (x *Fault) DelaysRequest(client, node string) bool {
 	return x.late && slices.Contains(x.On, client+"->"+node)
 }
 
+// QueuedBehindReply reports whether a command that a node executed at t may have waited in its client for a delayed
+// reply, such as that of a handshake or of a script that the node did not have.
+func (f *Facts) QueuedBehindReply(client, node string, t int64) bool {
+	from := t - LongestWay*int64(f.History.Header.TTL)
+	return f.Struck(from, t, func(x *Fault) bool { return x.lateReply && x.Between(client, node) })
+}
+
 // Paused returns the total length of a client's pauses that touch [from, to]. Each counts in
 // full: a client that is paused just before its call begins already has its deadline set.
 func (f *Facts) Paused(client string, from, to int64) int64 {

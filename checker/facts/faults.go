@@ -13,9 +13,9 @@ type Fault struct {
 	Fault     string
 	On        []string
 	What, Why string
-	// late is true for a strike that delays its request.
-	late       bool
-	StartIndex int
+	// late is true for a strike that delays its request, and lateReply for one that delays the reply.
+	late, lateReply bool
+	StartIndex      int
 	// StopIndex is -1 for a fault without a recorded stop.
 	StopIndex int
 	// Start is the earliest time at which the fault may have taken effect.
@@ -55,6 +55,7 @@ func (f *Facts) faults() {
 		if n.Phase == history.Start {
 			open[n.ID] = len(f.Faults)
 			f.Faults = append(f.Faults, Fault{ID: n.ID, Fault: n.Fault, On: n.On, What: n.What, Why: n.Why, late: deliversLate(n),
+				lateReply:  n.Deed == "delay-reply",
 				StartIndex: i, StopIndex: -1, Start: max(0, e.T-n.Took), Stop: f.End})
 			continue
 		}
