@@ -53,9 +53,16 @@ func (x *searcher) brokenWaiter(s *scenarios.Scenario) {
 	s.Clients, s.Nemesis = 2, nemesis.Plan{{When: soonAfterAsking(waiter), Fault: cut, For: nemesis.TTLs(silence)}}
 }
 
-// deadReader crashes one reader, whose entry the visits of another may keep alive while a writer waits.
+// deadReader crashes one reader, whose entry the visits of another may keep alive while a writer waits. A writer may
+// sleep until the key expires, one TTL after a visit has begun. That moment must be in a gap, or its refusal proves
+// nothing:
+//
+//	reader   [0    0.36]     [0.58    0.94]     [1.16
+//	writer                                  1.0
 func deadReader(s *scenarios.Scenario) {
 	returningHolder(s)
+	s.Length = nemesis.TTLs(7)
+	s.Workload.Think, s.Workload.AcquireTimeout = nemesis.TTLs(0.22), nemesis.TTLs(10)
 	s.Clients, s.Nemesis = 3, nemesis.Plan{firstHolderDies}
 	s.Workload.Readers = []string{cluster.ClientName(1), cluster.ClientName(2)}
 }
