@@ -231,7 +231,7 @@ func (x *searcher) runAll(ctx context.Context, plans []plan) []plan {
 			p := plans[byName[r.Scenario]]
 			if p.class != "" && !interrupted(r) {
 				x.classesRun[p.class] = true
-				x.executed = append(x.executed, execution{p, courseOf(r)})
+				x.executed = append(x.executed, execution{p, courseOf(r), r.HistorySHA256})
 			}
 			if x.take(p, r) && !p.staged && !p.odd {
 				clean = append(clean, p)
