@@ -198,7 +198,10 @@ func (e *evidence) hasClockOffset() bool {
 	if !e.History.Header.Strict || len(e.Faults) != 1 {
 		return false
 	}
-	return e.Faults[0].Fault == nemesis.Clock{}.Kind() && e.Faults[0].Start == 0
+	// On real servers the jump takes a moment, but no lock can notice one that precedes its first command.
+	jump, commands := e.Faults[0], e.Keys.Touches
+	isFirst := jump.Start == 0 || len(commands) > 0 && jump.StartIndex < commands[0].Index
+	return jump.Fault == nemesis.Clock{}.Kind() && isFirst
 }
 
 // lostConnection reports whether a fault may have ended the connection that is the lock. Others
