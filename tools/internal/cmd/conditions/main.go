@@ -18,6 +18,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/tools/internal/rewrite"
 )
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
@@ -57,16 +59,16 @@ func measure(root string, dirs, testArgs []string) (idle []operand, total int, e
 		return nil, 0, err
 	}
 	defer os.RemoveAll(work)
-	files := overlay{}
+	files := rewrite.Overlay{}
 	var all []operand
 	for i, dir := range dirs {
-		operands, err := files.instrument(root, dir, fmt.Sprintf("decided-%d-", i))
+		operands, err := instrument(files, root, dir, fmt.Sprintf("decided-%d-", i))
 		if err != nil {
 			return nil, 0, err
 		}
 		all = append(all, operands...)
 	}
-	index, err := files.write(work)
+	index, err := files.Write(work)
 	if err != nil {
 		return nil, 0, err
 	}
