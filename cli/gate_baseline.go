@@ -33,6 +33,7 @@ func acceptFindings(
 		fmt.Fprintf(io.err, "holdfast: the lock's runs differ: running gate %d of %d\n", n+1, varyingGates)
 		result = again(result.Baseline.Findings)
 	}
+	fmt.Fprintf(io.err, "holdfast: %s lacks the findings of the interrupted gate: repeat the command\n", path)
 	return result, nil
 }
 

@@ -49,11 +49,8 @@ func ReadBaseline(path string) (*Baseline, error) {
 		if f.Lock == "" || f.Scenario == "" || f.Check == "" || f.Kind == "" {
 			return nil, fmt.Errorf("read the baseline: %s: finding %d lacks its lock, scenario, check or kind", path, i+1)
 		}
-		d := f.Defect
-		isComplete := f.Scenario == judge.AnyScenario && d.Title != "" && d.Severity != "" && d.Triggers != ""
-		if d != (judge.AcceptedDefect{}) && !isComplete {
-			return nil, fmt.Errorf("read the baseline: %s: finding %d has a defect, which needs the scenario %q, "+
-				"a severity, a title and triggers", path, i+1, judge.AnyScenario)
+		if err := judge.CheckAcceptedDefect(f); err != nil {
+			return nil, fmt.Errorf("read the baseline: %s: finding %d: %w", path, i+1, err)
 		}
 		if f.Kind == string(checker.Unknown) && f.Note == "" {
 			return nil, fmt.Errorf("read the baseline: %s: finding %d accepts an unknown result without a reason: add a \"note\"", path, i+1)

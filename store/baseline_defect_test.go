@@ -3,6 +3,7 @@ package store
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -13,6 +14,9 @@ func TestADefectInABaselineMustBeComplete(t *testing.T) {
 		`"scenario": "*", ` + defect:                true,
 		`"scenario": "calm", ` + defect:             false,
 		`"scenario": "*", "defect": {"title": "t"}`: false,
+
+		`"scenario": "*", ` + strings.Replace(defect, "crash", "carsh", 1):  false,
+		`"scenario": "*", ` + strings.Replace(defect, "bug", "critical", 1): false,
 	} {
 		path := filepath.Join(t.TempDir(), "known.json")
 		entry := `{"lock": "l", "check": "c", "kind": "k", ` + fields + `}`

@@ -3,6 +3,8 @@ package judge
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -21,6 +23,29 @@ type AcceptedDefect struct {
 	Also  Set    `json:"also,omitempty"`
 	// Triggers are the kinds of fault that showed it; see [Triggers].
 	Triggers Set `json:"triggers"`
+}
+
+// CheckAcceptedDefect returns an error if the defect of a baseline's entry is incomplete or misspelled.
+func CheckAcceptedDefect(f Finding) error {
+	d := f.Defect
+	switch {
+	case d == AcceptedDefect{}:
+		return nil
+	case f.Scenario != AnyScenario:
+		return fmt.Errorf("a defect needs the scenario %q", AnyScenario)
+	case d.Title == "":
+		return errors.New("its defect has no title")
+	case !slices.Contains(checks.Severities(), d.Severity):
+		return fmt.Errorf("its defect has the severity %q: use one of %q", d.Severity, checks.Severities())
+	case d.Triggers == "":
+		return fmt.Errorf("its defect has no triggers: use some of %q", allTriggers)
+	}
+	for _, trigger := range d.Triggers.Items() {
+		if !slices.Contains(allTriggers, trigger) {
+			return fmt.Errorf("its defect has the trigger %q: use some of %q", trigger, allTriggers)
+		}
+	}
+	return nil
 }
 
 // Set is a sorted set of lines, and a list in JSON. It is a string because a [Finding] must be comparable.

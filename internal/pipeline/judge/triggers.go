@@ -21,6 +21,10 @@ const (
 	triggerClock = "clock"
 )
 
+var allTriggers = []string{
+	triggerCalm, triggerWorkload, triggerDelay, triggerError, triggerCrash, triggerLoss, triggerClock,
+}
+
 // Triggers returns the kinds of fault in a history.
 func Triggers(h *history.History) []string {
 	var all Set
