@@ -118,8 +118,11 @@ func TestDyingChildCostsOneJob(t *testing.T) {
 	}
 }
 
-// twoChildren makes the runner use two children on any machine, so one continues while the other hangs.
+// twoChildren makes the runner use two children on any larger machine, so one continues while the other hangs.
 func twoChildren(t *testing.T) {
+	if runtime.GOMAXPROCS(0) < 2 {
+		needs.NotApplicable(t, "the engine has one slot for each CPU, and the child that hangs would keep the only one")
+	}
 	before := runtime.GOMAXPROCS(2)
 	t.Cleanup(func() { runtime.GOMAXPROCS(before) })
 }
