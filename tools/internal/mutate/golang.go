@@ -126,7 +126,8 @@ type uniqueNames map[string]int
 
 func (seen uniqueNames) next(declaration, code, change string) string {
 	name := fmt.Sprintf("%s: %.70s => %s", declaration, code, change)
-	if seen[name]++; seen[name] > 1 {
+	seen[name]++
+	if seen[name] > 1 {
 		return fmt.Sprintf("%s (%d)", name, seen[name])
 	}
 	return name
