@@ -1,10 +1,11 @@
 import os
 import sqlite3
 import time
-from contextlib import closing
+from contextlib import closing, suppress
 
 from django.conf import settings
 from django.core.cache import caches
+from redis.exceptions import LockNotOwnedError
 
 DB = os.path.join(os.environ["HOLDFAST_DIR"], "app.db")
 settings.configure(
@@ -16,8 +17,8 @@ settings.configure(
 
 
 def fetch(site):
-    cache = caches["shared"]
-    if not cache.add(f"lock:fetch:{site}", "held", 120):
+    lock = caches["shared"].lock(f"lock:fetch:{site}", timeout=120)
+    if not lock.acquire(blocking=False):
         return
     try:
         with closing(sqlite3.connect(DB, isolation_level=None)) as db:
@@ -25,7 +26,8 @@ def fetch(site):
                 time.sleep(6)  # download the page
                 db.execute("insert into pages values (?)", (site,))
     finally:
-        cache.delete(f"lock:fetch:{site}")
+        with suppress(LockNotOwnedError):
+            lock.release()
 
 
 fetch("docs")
