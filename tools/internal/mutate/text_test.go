@@ -47,7 +47,8 @@ func TestVariantsAreNamedByTheirDeclaration(t *testing.T) {
 	for _, variant := range Variants("lock.py", source, []string{"owned"}) {
 		got = append(got, variant.Name)
 	}
-	if want := []string{"release: return True => invert", "release: return True => invert (2)"}; !slices.Equal(got, want) {
+	want := []string{"release: return True => invert", "release: return True => invert (2)"}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -60,7 +60,8 @@ func TestGoLocks(t *testing.T) {
 			}
 			names, recorded := slices.Sorted(maps.Keys(reached)), readRecord(t, lock.name)
 			if !needs.Long() && !*update {
-				names = draw(slices.DeleteFunc(names, func(name string) bool { return recorded[name] == "" }), sampleSize)
+				isNew := func(name string) bool { return recorded[name] == "" }
+				names = draw(slices.DeleteFunc(names, isNew), sampleSize)
 			}
 			compare(t, lock.name, names, func(t *testing.T, name string) (string, []byte) {
 				env := []string{fmt.Sprint(mutate.NumberVariable, "=", reached[name])}
