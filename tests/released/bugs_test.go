@@ -18,7 +18,7 @@ type bug struct {
 	// missed is why holdfast does not report the bug. The test then requires that it does not.
 	missed string
 	// needsHelp is true if the plan or scenario was written for this bug, and no search has been seen to find it.
-	// needsFullSearch is true if a quick search misses it. Locks have no quick search.
+	// needsFullSearch is true if a quick search misses it. It is not set for locks.
 	needsHelp, needsFullSearch bool
 
 	// An application has libraries, the arguments of holdfast test, and perhaps a plan that shows the cause.
@@ -201,7 +201,7 @@ var bugs = []bug{
 		name: "redis-py", software: "redis-py 8.2.1", report: github + "aio-libs-abandoned/aioredis-py/issues/1040",
 		what:     "Tasks that share an asyncio `Lock` share its token, so a late release frees another task's lock",
 		scenario: "findings/task-outlives-lease.yaml", lock: "python/redis-py-shared.yaml",
-		violation: "exclusion: broken", onRealServer: true, needsHelp: true,
+		violation: "exclusion: broken", onRealServer: true,
 	},
 	{
 		name: "python-redis-lock", software: "python-redis-lock 4.0.1", onRealServer: true,
@@ -212,7 +212,6 @@ var bugs = []bug{
 		name: "shedlock", software: "ShedLock 7.10.1", report: github + "lukas-krecan/ShedLock/pull/2584",
 		what:     "The default release is a plain `DEL`. Resent after a lost reply, it deletes the next holder's key",
 		scenario: "findings/delete-sent-twice.yaml", lock: "java/shedlock.yaml", violation: "exclusion: broken",
-		needsHelp: true,
 	},
 	{
 		name: "limiters-capacity", software: "redis-rate-limiters 0.3.0",
