@@ -15,25 +15,24 @@ import (
 func TestWithoutAnInvariantAHarmlessLapseIsASuspicion(t *testing.T) {
 	pairs := loadPairs(t)
 	for _, c := range []struct {
-		name, pair string
-		isBroken   bool
-		cause      causes.ID
+		name, pair, script string
+		want               int
+		cause              causes.ID
 	}{
-		{"a renewal stops, and the write is repeated", "channel_billing", true, causes.RenewalStops},
-		{"a renewal stops, and the write protects itself", "channel_billing", false, causes.RenewalStops},
-		{"a late release follows a design limit", "page_fetch", false, causes.ForeignRelease},
+		{"a renewal stops, and the write is repeated", "channel_billing", "broken.py",
+			judge.ExitViolation, causes.RenewalStops},
+		{"a renewal stops, and the write protects itself", "channel_billing", "fixed.py",
+			judge.ExitExpected, causes.RenewalStops},
+		{"a late release follows a design limit", "page_fetch", "plain_delete.py",
+			judge.ExitExpected, causes.ForeignRelease},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := pairs[slices.IndexFunc(pairs, func(p incidents.Pair) bool { return p.Name == c.pair })]
-			command, want := p.Fixed, judge.ExitExpected
-			if c.isBroken {
-				command, want = p.Broken, judge.ExitViolation
-			}
-			r := searchWithoutInvariant(t, p, command, "").report
+			r := searchWithoutInvariant(t, p, []string{"python3", c.script}, "").report
 			hasCause := func(d judge.Defect) bool { return d.Violation.Cause == string(c.cause) }
 			all := slices.Concat(r.Defects, r.Suspicions)
-			if r.ExitCode != want || !slices.ContainsFunc(all, hasCause) {
-				t.Errorf("got the exit code %d and %v, want %d and %s", r.ExitCode, all, want, c.cause)
+			if r.ExitCode != c.want || !slices.ContainsFunc(all, hasCause) {
+				t.Errorf("got the exit code %d and %v, want %d and %s", r.ExitCode, all, c.want, c.cause)
 			}
 		})
 	}
