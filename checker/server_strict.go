@@ -77,14 +77,24 @@ func (f evidence) noButExtended(c lockCall) (Found, bool) {
 }
 
 // yesButUsedUp finds a quorum lock that omits a step of Redlock: a majority counts only if it was collected in less
-// than the validity. A pause may fall after that step, and so excuses the call.
+// than the validity.
 func (f evidence) yesButUsedUp(c lockCall) (Found, bool) {
-	if !c.succeeded() || c.F == history.Release || f.Quorum() == 1 || f.Paused(c.Client, c.From, c.To) > 0 {
+	if !c.succeeded() || c.F == history.Release || f.Quorum() == 1 || f.mayHavePausedAfterVotes(c) {
 		return Found{}, false
 	}
 	end, isKnown := f.serverEnd(c.hold, c.answer)
 	return f.wrongAnswer(YesButUsedUp, c, "%s's %s reported success at %s, but a majority had its token only until %s.",
 		c.Client, c.F, f.At(c.To), f.At(end)), isKnown && c.To > facts.After(end, expiryTolerance)
+}
+
+// mayHavePausedAfterVotes reports whether a pause may have come after the call had checked its time, which no lock can
+// prevent. That check follows the last vote, so a pause between two votes is no excuse.
+func (f evidence) mayHavePausedAfterVotes(c lockCall) bool {
+	commands := f.Keys.Of(c.Client, c.invoke, c.answer)
+	if len(commands) == 0 || f.Paused(c.Client, c.From, commands[0].T-1) > 0 {
+		return f.Paused(c.Client, c.From, c.To) > 0
+	}
+	return f.Paused(c.Client, commands[len(commands)-1].T-f.Slack(), c.To) > 0
 }
 
 // lacksDrift reports whether a lease that is reported to end margin before its key has less than the declared drift

@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"cmp"
+	"slices"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -30,6 +32,15 @@ func TestStrictAnswers(t *testing.T) {
 		return strict(three(join(
 			votedCall(1, 1.1, history.Acquire, ok, "n1", "n2", "n3"), votedCall(2, done, history.Extend, answer, nodes...))...))
 	}
+	paused := func(lastVote float64) *history.History {
+		events := join(invoke(1, "c1", history.Acquire, 1),
+			server(1, "n1", "c1", "SET", "c1#1", 10), server(1, "n2", "c1", "SET", "c1#1", 10),
+			server(lastVote, "n3", "c1", "SET", "c1#1", 10),
+			fault(1.1, 1, history.Start, "c1 paused"), fault(13, 1, history.Stop, "c1 resumed"),
+			ok(13.2, "c1", history.Acquire, 1))
+		slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.T, b.T) })
+		return strict(three(events...))
+	}
 	try(t, checks.Answers, []trial{
 		{name: "a dropped error", history: strict(refusedRelease(ok)), want: Violation, kind: YesAfterError, ops: []int{3, 5}},
 		{name: "a returned error", history: strict(refusedRelease(info)), want: Pass},
@@ -42,6 +53,8 @@ func TestStrictAnswers(t *testing.T) {
 		{name: "a late majority counts", history: extended(13, ok, "n1", "n2"),
 			want: Violation, kind: YesButUsedUp, ops: []int{5, 8}},
 		{name: "a late majority does not count", history: extended(13, info, "n1", "n2"), want: Pass},
+		{name: "a pause between the votes", history: paused(13.1), want: Violation, kind: YesButUsedUp, ops: []int{0, 6}},
+		{name: "a pause after the votes", history: paused(1.05), want: Pass},
 		{name: "a slow majority counts", history: extended(9, ok, "n1", "n2"), want: Pass},
 	})
 }

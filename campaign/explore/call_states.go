@@ -22,8 +22,8 @@ type triedCall struct {
 // callState is a state in which a call is tried.
 type callState struct {
 	name string
-	// ofHolder leaves out the acquire, and ofQuorum the locks on one node.
-	ofHolder, ofQuorum bool
+	// ofHolder leaves out the acquire, ofAcquire the other calls, and ofQuorum the locks on one node.
+	ofHolder, ofAcquire, ofQuorum bool
 	// outwaits is set if the library must wait for longer than a lease, which then has to be short.
 	outwaits bool
 	arrange  func(triedCall)
@@ -46,6 +46,7 @@ var callStates = []callState{
 	{name: "without a minority", ofQuorum: true, arrange: func(c triedCall) { c.fail((len(c.nodes) - 1) / 2) }},
 	{name: "without a majority", ofQuorum: true, arrange: func(c triedCall) { c.fail(len(c.nodes)/2 + 1) }},
 	{name: "with replies after the lease", ofQuorum: true, outwaits: true, arrange: triedCall.delayReplies},
+	{name: "with a pause between the votes", ofAcquire: true, ofQuorum: true, arrange: triedCall.pauseBeforeLastVote},
 }
 
 // inject starts a fault of so many TTLs as the call begins.
@@ -85,6 +86,14 @@ func (c triedCall) delayReplies() {
 	c.Length = nemesis.TTLs(2)
 }
 
+// pauseBeforeLastVote lets the earlier votes expire. That reaches a lock whose nodes time out long before its lease ends.
+func (c triedCall) pauseBeforeLastVote() {
+	client := cluster.ClientName(1)
+	when := nemesis.Trigger{Command: nemesis.AnyCommand, Node: c.nodes[len(c.nodes)-2], Client: client, Nth: 1}
+	c.Nemesis = append(c.Nemesis, nemesis.Step{When: when, Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(1.2)})
+	c.Length = nemesis.TTLs(2)
+}
+
 // callPlans returns a plan for each call that the lock offers in each state.
 func (x *searcher) callPlans() (plans []plan) {
 	lock := x.probed
@@ -94,7 +103,8 @@ func (x *searcher) callPlans() (plans []plan) {
 	}
 	for _, state := range callStates {
 		for _, op := range calls {
-			if state.ofHolder && op == history.Acquire || state.ofQuorum && x.voters() < 2 {
+			isOtherCall := state.ofHolder && op == history.Acquire || state.ofAcquire && op != history.Acquire
+			if isOtherCall || state.ofQuorum && x.voters() < 2 {
 				continue
 			}
 			plans = append(plans, x.callPlan(op, state, ""))

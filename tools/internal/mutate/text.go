@@ -46,7 +46,7 @@ var languages = map[string][]rule{
 	".js": {
 		newRule("true", `\bif ?\((.*)\)( ?\{?)$`, "if (true)$2"),
 		newRule("false", `\bif ?\((.*)\)( ?\{?)$`, "if (false)$2"),
-		newRule("delete", `^(\s+)([\w.]+(\+\+| \+?= [^{]*)|[\w.]+\([^{]*\));$`, "$1;"),
+		newRule("delete", `^([ \t]+)\w[\w.]*(\+\+| \+?= [^{\n]*|\([^{\n]*\));$`, "$1;"),
 		newRule("add", ` - (\w+)`, " + $1"),
 		newRule("zero", ` ([+-]) (drift|ttl|1|2)\b`, " $1 0"),
 	},

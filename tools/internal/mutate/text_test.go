@@ -16,7 +16,7 @@ func TestVariantsChangeOneLineEach(t *testing.T) {
 			[]string{"if True:", "if False:", "pass", "self.ttl = ttl * 500", "self.ttl = ttl * 3000"},
 		},
 		"lock.js": {
-			"if(ok) {\n\tend = start - drift;\n",
+			"if(ok) {\n\tend = start - drift;\n\tlist = [\n\t\t1];\n\nexports.a = a;\n",
 			[]string{"if (true) {", "if (false) {", ";", "end = start + drift;", "end = start - 0;"},
 		},
 		"extend.lua": {
