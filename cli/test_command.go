@@ -123,7 +123,7 @@ func searchApplication(ctx context.Context, io streams, f *testFlags, s search.S
 		}
 		defer func() { err = errors.Join(err, drop()) }()
 	}
-	if s.Postgres {
+	if s.Deployment.Database != "" {
 		migration := &progress{w: io.err, what: "running the migration"}
 		migration.style, migration.color = progressStyleFor(io.err, f.quiet || s.Migrate == "")
 		migration.start()

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -31,7 +31,7 @@ func needApplications(t *testing.T) []string {
 func needPostgres(t *testing.T) []string {
 	t.Helper()
 	needs.Programs(t, "psql")
-	_, err := postgres.Find()
+	_, err := database.Find("postgres")
 	needs.Met(t, err)
 	return needApplications(t)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
+	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
@@ -41,7 +42,9 @@ type testFlags struct {
 	options.Options
 	// redisAddresses are the addresses in Redis, without passwords.
 	redisAddresses []string
-	config, out    string
+	// databasePort is the port that --mysql-setting names, or "".
+	databasePort string
+	config, out  string
 	// isGiven reports whether the command line has a flag. It is nil if no file has been read.
 	isGiven       func(flag string) bool
 	programs      string // the value of programsFlag
@@ -74,8 +77,12 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.DurationVar(&f.For, "for", 0, "virtual time after which workers that never end are stopped (default: 2m)")
 	fl.BoolVar(&f.Postgres, "postgres", false,
 		"start PostgreSQL with a virtual clock, at $DATABASE_URL and at port 5432 of any host")
+	fl.BoolVar(&f.MySQL, "mysql", false,
+		"start MySQL or MariaDB with a virtual clock, at $DATABASE_URL and at port 3306 of any host")
+	fl.StringArrayVar(&f.MySQLSettings, "mysql-setting", nil,
+		"setting of that server, such as sql_mode=ANSI, or port=13306 for a further port (repeatable)")
 	fl.StringVar(&f.Migrate, "migrate", "",
-		"shell command that creates the schema and the data from which each run starts; implies --postgres")
+		"shell command that creates the schema and the data from which each run starts; without --mysql, it implies --postgres")
 	fl.StringArrayVar(&f.MigrateInputs, "migrate-input", nil,
 		"pattern of the files whose change makes --migrate run again (repeatable; default: all that it reads)")
 	fl.StringArrayVar(&f.Real, "real", nil,
@@ -232,8 +239,19 @@ func (f *testFlags) parseServers() (err error) {
 	if f.redisAddresses, err = deployment.ParseRedis(f.Redis); err != nil {
 		return usage(tryTest, "--redis %v", err)
 	}
-	if f.CloneDatabases && f.Postgres {
-		return usage(tryTest, "--clone-databases is for --real; with --postgres, runs use all cores: remove the flag")
+	for _, setting := range f.MySQLSettings {
+		name, value, err := database.SplitSetting(setting)
+		if err != nil {
+			return usage(tryTest, "--mysql-setting %v", f.secrets().Redact(err.Error()))
+		}
+		if name == "port" {
+			f.databasePort = value
+		}
+	}
+	supplied := f.SuppliedDatabase()
+	if f.CloneDatabases && supplied != "" {
+		return usage(tryTest, "--clone-databases is for --real; with %s, runs use all cores: remove the flag",
+			supplied.Flag())
 	}
 	if f.CloneDatabases && len(f.Real) == 0 {
 		return usage(tryTest, "--clone-databases needs a database: name it with --real postgres://user@127.0.0.1:5432/db")
@@ -247,9 +265,9 @@ func (f *testFlags) parseServers() (err error) {
 			return usage(tryTest, "--real %v", err)
 		case slices.ContainsFunc(f.redisAddresses, server.Is):
 			return usage(tryTest, "--real and --redis both name %s: remove one", server.Address)
-		case f.Postgres && server.Protocol == wire.Postgres:
-			return usage(tryTest, "--postgres and --migrate start a PostgreSQL in place of %s: remove that from --real",
-				server.Address)
+		case server.Protocol == string(supplied):
+			return usage(tryTest, "%s and --migrate start a %s in place of %s: remove that from --real",
+				supplied.Flag(), supplied.Title(), server.Address)
 		case f.CloneDatabases && !wire.Lookup(server.Protocol).CanClone:
 			return usage(tryTest, "--clone-databases works only with PostgreSQL, and parallel runs would share %s: remove the flag", server.Address)
 		case f.CloneDatabases && server.Database == "":
@@ -267,8 +285,8 @@ func (f *testFlags) search() (search.Search, error) {
 	s := search.Search{
 		Options: f.Options, Commands: len(f.Requests),
 		Deployment: deployment.Deployment{
-			Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses, Postgres: f.Postgres,
-			Outbound: f.Outbound,
+			Topology: cluster.Topology(f.Topology), Server: f.Server, Redis: f.redisAddresses, Outbound: f.Outbound,
+			Database: f.SuppliedDatabase(), DatabasePort: f.databasePort,
 		},
 		Replay: func(p *plan.Plan) string { return importPaths() + f.replay(p) },
 	}

@@ -27,13 +27,13 @@ as a suspicion, which fails nothing. See docs/how-to/serial.md.`,
 		title: "Servers",
 		introduction: `The programs reach only the simulated Redis and the servers that these flags add. With
 --topology, they find Sentinel through $REDIS_SENTINELS and $REDIS_SENTINEL_MASTER, and a
-cluster through $REDIS_CLUSTER_NODES. The PostgreSQL of --postgres must be installed, and
-accepts any user, password and database name. A server that --real names is written to in
+cluster through $REDIS_CLUSTER_NODES. The server of --postgres or --mysql must be installed,
+and accepts any user, password and database name. A server that --real names is written to in
 every run, one run at a time: name test servers only, and reset them in --setup.
-See docs/how-to/postgres.md and docs/how-to/outbound.md.`,
+See docs/how-to/postgres.md, docs/how-to/mysql.md and docs/how-to/outbound.md.`,
 		names: []string{
-			"postgres", "migrate", "migrate-input", "outbound", "stubs", "redis", "topology", "server", "real",
-			"clone-databases",
+			"postgres", "mysql", "mysql-setting", "migrate", "migrate-input", "outbound", "stubs", "redis", "topology",
+			"server", "real", "clone-databases",
 		},
 	},
 	{

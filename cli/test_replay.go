@@ -38,6 +38,8 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	}
 	add("workers", strconv.Itoa(f.Workers), f.Workers != options.DefaultWorkers && len(f.Programs) == 0)
 	enable("postgres", f.Postgres && f.Migrate == "")
+	enable("mysql", f.MySQL)
+	addHidden("mysql-setting", f.MySQLSettings...)
 	enable("outbound", f.Outbound && f.Stubs == "")
 	add("stubs", runs.Quote(f.Stubs), f.Stubs != "")
 	addHidden("migrate", f.Migrate)

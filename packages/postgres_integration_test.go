@@ -3,7 +3,9 @@
 package packages_test
 
 import (
-	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"path/filepath"
+
+	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -34,12 +36,12 @@ class Tickets {
 
 func checkPostgres(p *project, e ecosystem) {
 	// The project's search path has no psql. The program itself, unlike Debian's wrapper, needs nothing else there.
-	installation, err := postgres.Find()
+	installation, err := database.Find("postgres")
 	needs.Met(p, err)
 	test := postgresTests[e.name]
 	p.write("schema.sql", "CREATE TABLE counter AS SELECT 7 AS n")
 	p.write("draw.sh", `psql -qAt -c "SELECT 'drew ' || n FROM counter" -c "UPDATE counter SET n = n + 1"`)
 	p.write(test.file, test.source)
-	env := "PATH=\"$PATH\":'" + installation.Bin + "' HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "
+	env := "PATH=\"$PATH\":'" + filepath.Dir(installation.Program) + "' HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "
 	p.fails(env+test.command, `"drew 7" was printed twice`)
 }

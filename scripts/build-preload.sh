@@ -27,12 +27,12 @@ for arch; do
 	}
 	# shellcheck disable=SC2046 # a list of words
 	"$cc" -o "$into/$arch.so" ./*.c $(cat flags)
-	# shellcheck disable=SC2046 # lists of words
-	"$cc" -o "$into/$arch-server.so" $(cat server/sources flags)
-	# shellcheck disable=SC2046 # a list of words
-	"$cc" -o "$into/$arch-postgres.so" $(cat postgres/sources flags)
+	for server in server postgres mysql; do
+		# shellcheck disable=SC2046 # lists of words
+		"$cc" -o "$into/$arch-$server.so" $(cat $server/sources flags)
+	done
 	files=
-	for kind in "" -server -postgres; do
+	for kind in "" -server -postgres -mysql; do
 		"$scripts/check-glibc.sh" "$into/$arch$kind.so"
 		files="$files, \"$PWD/released$kind.so\": \"$into/$arch$kind.so\""
 	done

@@ -48,6 +48,8 @@ type Application struct {
 	// AcceptTLS, if not nil, is called when the program begins a TLS handshake on a connection that it has dialed.
 	// It returns nil if the connection has no TLS at that point.
 	AcceptTLS func(conn net.Conn, isFirstWrite bool) TLSSession
+	// PlainPrefix, if not nil, returns how many bytes at the start of a write may precede such a handshake.
+	PlainPrefix func(written []byte) int
 	// GoRun builds the package of a command "go run" that a process is about to execute. It returns
 	// the Args and the Dir of the program to execute instead. No virtual time passes meanwhile.
 	GoRun func(*exec.Cmd) (*exec.Cmd, error)

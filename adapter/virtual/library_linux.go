@@ -36,6 +36,9 @@ var serverSources string
 //go:embed library/postgres/sources
 var postgresSources string
 
+//go:embed library/mysql/sources
+var mysqlSources string
+
 // build is one of the libraries that are built from the sources.
 type build struct {
 	cache    string // its directory in the cache
@@ -47,6 +50,7 @@ var (
 	programBuild  = build{cache: "virtual", released: "released.so"}
 	serverBuild   = build{cache: "virtual-server", released: "released-server.so", sources: serverSources}
 	postgresBuild = build{cache: "virtual-postgres", released: "released-postgres.so", sources: postgresSources}
+	mysqlBuild    = build{cache: "virtual-mysql", released: "released-mysql.so", sources: mysqlSources}
 )
 
 // cacheKey identifies a build of the library: its sources, and the contents of the files that

@@ -37,6 +37,12 @@ func PostgresLibrary() (string, error) {
 	return files.library, err
 }
 
+// MySQLLibrary is [PostgresLibrary] for MySQL and MariaDB.
+func MySQLLibrary() (string, error) {
+	files, err := findBuild(mysqlBuild)
+	return files.library, err
+}
+
 // serverTimeout is how long a server may take for one turn.
 const serverTimeout = 20 * time.Second
 

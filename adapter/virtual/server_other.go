@@ -28,3 +28,6 @@ func (*Server) Kill() {}
 
 // Close does nothing.
 func (*Server) Close() {}
+
+// MySQLLibrary always fails on this platform.
+func MySQLLibrary() (string, error) { return "", errPlatform() }

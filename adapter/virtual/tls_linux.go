@@ -8,7 +8,11 @@ import (
 // decrypt returns the plain text of what the program has written to a connection.
 func (c *conn) decrypt(p *Process) ([]byte, error) {
 	session, isFirstWrite := c.session, c.sentAt == 0
-	if session == nil && p.Application != nil && isClientHello(c.out) {
+	prefix := 0
+	if session == nil && p.Application != nil && p.Application.PlainPrefix != nil {
+		prefix = p.Application.PlainPrefix(c.out)
+	}
+	if session == nil && p.Application != nil && isClientHello(c.out[prefix:]) {
 		if accept := p.Application.AcceptTLS; accept != nil {
 			session = accept(c.far, isFirstWrite)
 		}
@@ -22,12 +26,12 @@ func (c *conn) decrypt(p *Process) ([]byte, error) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	plain, reply, err := session.Decrypt(c.out)
+	plain, reply, err := session.Decrypt(c.out[prefix:])
 	c.session, c.records = session, append(c.records, reply...)
 	if err != nil {
 		return nil, fmt.Errorf("its TLS handshake with %s has failed: %w", c.addr, err)
 	}
-	return plain, nil
+	return append(c.out[:prefix:prefix], plain...), nil
 }
 
 // isClientHello reports whether b begins with the first record of a TLS handshake.

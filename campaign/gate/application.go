@@ -30,9 +30,12 @@ type Application struct {
 	Quick          bool
 	// Prepare calls the server in each run, before the requests do.
 	Prepare string
-	// Postgres makes holdfast start PostgreSQL. Migrate implies it.
+	// Postgres makes holdfast start PostgreSQL. Migrate implies it, unless MySQL is set.
 	Postgres bool
-	Migrate  string
+	// MySQL makes holdfast start MySQL or MariaDB. MySQLSettings have the form NAME=VALUE.
+	MySQL         bool
+	MySQLSettings []string
+	Migrate       string
 	// MigrateInputs are the patterns of the files whose change makes Migrate run again.
 	MigrateInputs []string
 	// Outbound makes holdfast answer the calls to other services. Stubs, the file with the answers, implies it.
@@ -63,7 +66,7 @@ func ReadApplication(path string) (*Application, error) {
 		Workers: o.Workers, Seed: o.Seed, For: o.For, Grace: o.Grace, LockKeys: o.LockKeys, Faults: o.Faults,
 		DataKeys: o.DataKeys, Fenced: o.Fenced, FailOn: o.FailOn, Quick: o.Quick,
 		Postgres: o.Postgres, Migrate: o.Migrate, MigrateInputs: o.MigrateInputs, Outbound: o.Outbound, Stubs: o.Stubs,
-		Serial: o.Serial, SerialIgnore: o.SerialIgnore,
+		Serial: o.Serial, SerialIgnore: o.SerialIgnore, MySQL: o.MySQL, MySQLSettings: o.MySQLSettings,
 	}
 	if o.Orders != unset {
 		a.Orders = &o.Orders

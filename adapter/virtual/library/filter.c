@@ -1,4 +1,4 @@
-// The seccomp filter that keeps programs and servers off the real network. All three libraries have it.
+// The seccomp filter that keeps programs and servers off the real network. All libraries have it.
 #define _GNU_SOURCE
 #include "filter.h"
 #include <errno.h>

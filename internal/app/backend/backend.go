@@ -4,8 +4,7 @@
 // until the reply is complete, or until the request waits for a lock that another connection of
 // the run holds. So the order of all exchanges is the simulator's, and a seed reproduces it.
 //
-// The connections follow any [wire.Protocol]. Only the managed server, the clones and the inspection of the clock
-// know PostgreSQL.
+// The connections follow any [wire.Protocol]. Only the clones and the inspection of the clock know PostgreSQL.
 package backend
 
 import (

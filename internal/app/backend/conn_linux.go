@@ -58,6 +58,7 @@ func (c *conn) busy() bool { return c.expecting() || !c.ended && len(c.out.ToSer
 func (c *conn) await() bool {
 	n := c.network
 	for silent := time.Duration(0); c.exchange(); {
+		c.answerSession()
 		if c.isParked() {
 			return false
 		}
@@ -221,7 +222,7 @@ func (c *conn) Write(b []byte) (int, error) {
 // loginTimedOut reports whether a server has given up on a client that is about to log in.
 // Its limit runs in real time. After the greeting it sends nothing else unasked.
 func (c *conn) loginTimedOut() bool {
-	return c.protocol.LoginTimeout != "" && c.request == nil && !c.busy() && c.spokeUnasked()
+	return !c.server.Managed && c.protocol.LoginTimeout != "" && c.request == nil && !c.busy() && c.spokeUnasked()
 }
 
 // spokeUnasked reports whether the server has sent something on an idle connection, or closed it.

@@ -2,15 +2,15 @@ package backend
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/app/database"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
-// The managed server is holdfast's own PostgreSQL. One of its sessions runs at a time: a session that waits for a lock
+// The managed server is holdfast's own database. One of its sessions runs at a time: a session that waits for a lock
 // or sleeps is parked, and the network resumes the parked sessions in a fixed order after each exchange. The sessions'
 // timers are timers of the simulation.
 
@@ -19,7 +19,7 @@ const timerSlot = slot + 1
 
 // managed is the state of the managed server.
 type managed struct {
-	server *postgres.Server
+	server *database.Server
 	// isReset is true once the server has been reset for the current run.
 	isReset bool
 	// timer fires when the server's clock should show deadline. It is nil if no session has a timer.
@@ -31,7 +31,7 @@ type managed struct {
 
 // Manage makes a server of holdfast's own answer for the addresses that are [wire.Server.Managed]. The first
 // connection of each run resets that server.
-func (n *Network) Manage(server *postgres.Server) { n.managed.server = server }
+func (n *Network) Manage(server *database.Server) { n.managed.server = server }
 
 // dialManaged is called outside the simulation. It gets the virtual time.
 func (n *Network) dialManaged(now time.Time) (fd int, err error) {
@@ -43,7 +43,7 @@ func (n *Network) dialManaged(now time.Time) (fd int, err error) {
 		m.isReset = true
 	}
 	if fd, err = dial("unix", m.server.Socket()); err != nil {
-		return -1, cmp.Or(m.server.Err(), fmt.Errorf("connect to PostgreSQL: %w", err))
+		return -1, cmp.Or(m.server.Err(), fmt.Errorf("connect to %s: %w", m.server.Title(), err))
 	}
 	return fd, nil
 }
@@ -51,23 +51,30 @@ func (n *Network) dialManaged(now time.Time) (fd int, err error) {
 // finishManaged ends a run's use of the managed server. The timer has ended with the simulation.
 func (n *Network) finishManaged() {
 	if n.managed.isReset && n.ctx.Err() == nil {
-		n.failure = cmp.Or(n.managed.server.Err(), n.failure)
-		if address := n.managed.server.Refused(); address != "" && n.failure == nil {
-			n.failure = foreignServerError{address}
-		}
+		n.failure = cmp.Or(n.managed.server.Err(), n.failure, n.managed.server.Obstacle())
 	}
 	n.managed = managed{server: n.managed.server}
 }
 
-// foreignServerError leaves a run without a verdict, because the server that was not reached may have its data.
-type foreignServerError struct{ address string }
-
-func (e foreignServerError) Error() string {
-	return fmt.Sprintf("a statement makes holdfast's PostgreSQL connect to %s, which was refused. "+
-		"For the test, replace the foreign table, dblink call or subscription with a local table", e.address)
+// newFramer returns the framer of a new connection.
+func (n *Network) newFramer(s Server) wire.Framer {
+	protocol := wire.Lookup(s.Protocol)
+	if s.Managed && n.managed.server.Host() != nil {
+		return protocol.NewHostedFramer(realTimeHost{n.managed.server.Host(), n})
+	}
+	return protocol.NewFramer(s)
 }
 
-func (foreignServerError) Unwrap() error { return errors.ErrUnsupported }
+// realTimeHost leaves the simulation for the calls that send statements.
+type realTimeHost struct {
+	wire.Host
+	network *Network
+}
+
+func (h realTimeHost) Database(name string) (chosen string) {
+	h.network.inRealTime(func() { chosen = h.Host.Database(name) })
+	return chosen
+}
 
 // setManagedClock advances the server's clock to the present.
 func (n *Network) setManagedClock() {
@@ -77,29 +84,31 @@ func (n *Network) setManagedClock() {
 }
 
 // session returns the connection's session. It is gone for another server, and until the login is over.
-func (c *conn) session() postgres.Session {
+func (c *conn) session() database.Session {
 	if !c.server.Managed {
-		return postgres.Session{}
+		return database.Session{}
 	}
 	return c.network.managed.server.Session(c.framer.Status().Session)
 }
 
 // prepareManaged readies the managed server for a request that the framer has taken.
 func (c *conn) prepareManaged() {
-	n, state := c.network, c.framer.Status()
+	n := c.network
 	n.setManagedClock()
-	if isLogin := state.User != "" && state.Session == 0; !isLogin {
-		return
-	}
 	var err error
-	n.inRealTime(func() { err = n.managed.server.AddRole(n.ctx, state.User) })
-	if err != nil {
-		n.failure = cmp.Or(n.failure, fmt.Errorf("create the role %s in PostgreSQL: %w", state.User, err))
+	n.inRealTime(func() { err = n.managed.server.Prepare(n.ctx, c.framer.Status(), c.request) })
+	n.failure = cmp.Or(n.failure, err)
+}
+
+// answerSession lets the connection's session continue if it has stopped for a question.
+func (c *conn) answerSession() {
+	if n, session := c.network, c.session(); session.State() == database.Asking {
+		n.inRealTime(func() { n.managed.server.Host().Answer(n.ctx, session) })
 	}
 }
 
 // awaitRest waits until the connection's session has done all that it can, and returns its state.
-func (c *conn) awaitRest() postgres.State {
+func (c *conn) awaitRest() database.State {
 	const interval = 5 * time.Millisecond
 	n, session := c.network, c.session()
 	for waited := time.Duration(0); !session.Await(interval); waited += interval {
@@ -127,13 +136,13 @@ func (c *conn) isParked() bool {
 	if !state.IsParked() || c.poll(0) {
 		return false
 	}
-	c.network.blocked = c.network.blocked || state == postgres.Locked
+	c.network.blocked = c.network.blocked || state == database.Locked
 	return true
 }
 
 // endIfGone passes on the last words of an idle session that the server has ended, and reports whether it did.
 func (c *conn) endIfGone() bool {
-	if c.ended || c.busy() || c.awaitRest() != postgres.Gone {
+	if c.ended || c.busy() || c.awaitRest() != database.Gone {
 		return false
 	}
 	for !c.hungUp && c.poll(0) {
@@ -194,14 +203,14 @@ func (n *Network) fireTimers() {
 	n.settle()
 }
 
-// endTerminated ends the idle connections that pg_terminate_backend has named, and reports whether there were any.
+// endTerminated ends the idle connections that another session has ended, and reports whether there were any.
 // A session that has already exited is among them.
 func (n *Network) endTerminated() (found bool) {
 	for _, c := range slices.Clone(n.conns) {
 		if !c.server.Managed || c.framer.Status().Session == 0 {
 			continue
 		}
-		if session := c.session(); session.IsTerminated() || session.State() == postgres.Gone {
+		if session := c.session(); session.IsTerminated() || session.State() == database.Gone {
 			found = c.endIfGone() || found
 		}
 	}

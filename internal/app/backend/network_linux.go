@@ -96,7 +96,7 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	n.noteRedial(n.servers[i])
 	c := &conn{network: n, server: n.servers[i], arrived: make(chan struct{}, 1)}
 	c.protocol = wire.Lookup(c.server.Protocol)
-	c.framer, c.login = c.protocol.NewFramer(c.server), c.protocol.NewLogin(c.server.Password, n.keys)
+	c.framer, c.login = n.newFramer(c.server), c.protocol.NewLogin(c.server.Password, n.keys)
 	if !c.server.Managed {
 		n.clock.attach(c.server, c.framer)
 	}
@@ -117,6 +117,9 @@ func (n *Network) cannotFollow(s Server, err error) {
 func (n *Network) connect(s Server) (fd int, err error) {
 	if s.Managed {
 		now := time.Now()
+		if n.managed.isReset {
+			n.setManagedClock() // the timeout of a login begins now
+		}
 		n.inRealTime(func() { fd, err = n.dialManaged(now) })
 		n.failure = cmp.Or(n.failure, err)
 		return fd, err
@@ -165,7 +168,7 @@ func (n *Network) Finish() (blocked bool, assumed, err error) {
 	return blocked, assumed, err
 }
 
-// ReviewClock reports whether PostgreSQL's clock was virtual in a finished run, and chooses it for the next one.
+// ReviewClock reports whether the database's clock was virtual in a finished run, and chooses it for the next one.
 // isCompared is true if a worker has compared a time with that clock. If the choice has changed, the run must be
 // repeated. obstacle is why a clock that matters cannot be virtual, or nil.
 func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error) {
@@ -190,7 +193,7 @@ func (n *Network) Schemas() (clock *trace.RealClock, rewritten []string) {
 	return &n.clock.schemas.RealClock, n.clock.schemas.rewritten
 }
 
-// StopClock freezes PostgreSQL's virtual clock for a duration.
+// StopClock freezes the database's virtual clock for a duration.
 func (n *Network) StopClock(length time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -18,7 +18,7 @@ type Network struct{}
 func NewNetwork(context.Context, []Server, Monitor) *Network { return &Network{} }
 
 // Manage does nothing.
-func (*Network) Manage(*postgres.Server) {}
+func (*Network) Manage(*database.Server) {}
 
 // Dial knows no address.
 func (*Network) Dial(string) (net.Conn, string, error) { return nil, "", nil }

@@ -2,7 +2,7 @@ package backend
 
 import "slices"
 
-// ReportsRows reports whether the server has run [wire.ReportRowsSQL].
+// ReportsRows reports whether the connection needs a [wire.RowDecoder].
 func (c *conn) ReportsRows() bool { return c.server.Managed }
 
 // Unread returns the complete replies that the client has not read, including those that have yet to arrive.

@@ -35,8 +35,8 @@ func (n *Network) noteRedial(s Server) {
 // reportRefusals fails a run in which a client has required TLS.
 func (n *Network) reportRefusals() {
 	for _, r := range n.refusals {
-		if r.server.Protocol == wire.Postgres {
-			n.cannotFollow(r.server, wire.ErrPostgresTLS)
+		if wire.CanGrantTLS(r.server.Protocol, r.server.Managed) {
+			n.cannotFollow(r.server, wire.ErrDeclinedTLS)
 		} else {
 			n.cannotFollow(r.server, wire.ErrTLS)
 		}

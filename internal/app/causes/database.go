@@ -59,7 +59,7 @@ func databaseDeadlock(f *facts.Facts) *Evidence {
 	return at(i, "The database found a deadlock, and aborted the transaction of w%d.", f.Events[i].Worker)
 }
 
-// databaseTimePasses returns a matcher for the runs in which another worker uses PostgreSQL while a fault delays one,
+// databaseTimePasses returns a matcher for the runs in which another worker uses a database while a fault delays one,
 // and the database's clock goes on. That may end a lease in a form that is not recognized. The experiment decides.
 func databaseTimePasses(delay trace.Effect) matcher {
 	return func(f *facts.Facts) *Evidence {
@@ -71,7 +71,7 @@ func databaseTimePasses(delay trace.Effect) matcher {
 		}
 		from := f.Events[fault.Event].At
 		isRival := func(e *trace.Event) bool {
-			return e.Kind.HasVirtualClock() && e.Worker != fault.Worker && e.End() > from && e.At < from+fault.For
+			return f.Controls(e.Kind) && e.Worker != fault.Worker && e.End() > from && e.At < from+fault.For
 		}
 		// The experiment also stops a waiter's timeout, and so would excuse a waiter that gives up and goes on.
 		timesOut := func(e *trace.Event) bool {

@@ -48,7 +48,7 @@ func (c *Cache) write(m *Migration, kept *manifest, dir string) error {
 }
 
 var errSecret = errors.New("it contains a secret of your environment or your commands. " +
-	"Give the test a plain word instead")
+	"Give the test a plain word instead, or let the command read its test token from a file")
 
 // entryWriter writes the files of an entry, as long as they have no secret and there is room.
 type entryWriter struct {

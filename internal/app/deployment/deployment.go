@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
@@ -25,8 +26,9 @@ type Deployment struct {
 	Server string `json:",omitempty"`
 	// Redis has the addresses of further servers of the built-in model, from [ParseRedis].
 	Redis []string `json:",omitempty"`
-	// Postgres is true if holdfast supplies PostgreSQL.
-	Postgres bool `json:",omitempty"`
+	// Database is the kind of database that holdfast supplies, or "". DatabasePort is a further port of it, or "".
+	Database     trace.Kind `json:",omitempty"`
+	DatabasePort string     `json:",omitempty"`
 	// Outbound is true if holdfast answers the calls to other services.
 	Outbound bool `json:",omitempty"`
 }
@@ -147,8 +149,8 @@ func (d Deployment) AdviceFor(address string) string {
 	switch protocol := wire.UnsupportedAt(address); {
 	case protocol != "":
 		return "That is " + DescribeUnsupported(protocol)
-	case d.Postgres && strings.Contains(address, "PGSQL"):
-		return "PostgreSQL's Unix socket is not supported: connect to localhost, or leave the host empty"
+	case d.adviseOnDatabase(address) != "":
+		return d.adviseOnDatabase(address)
 	case err != nil:
 		return "Unix sockets are not supported: connect by TCP, and name a database with --real; " + d.directions()
 	case port == sentinelPort && d.Topology != cluster.Sentinel:
@@ -157,13 +159,11 @@ func (d Deployment) AdviceFor(address string) string {
 		return "If that is a node of a Redis Cluster, use --topology cluster"
 	case looksLikeRedis(port):
 		return "If that is a further Redis server, simulate it with --redis " + address + "; " + d.directions()
-	case !d.Postgres && port == wire.Lookup(wire.Postgres).Port:
-		return "If that is PostgreSQL, let holdfast start it with --postgres, or name a test server with --real"
 	}
 	advice := "If that is a " + wire.ListReal(func(p *wire.Protocol) string { return p.Title }) +
 		" server for tests, name it with --real; "
-	if d.Postgres {
-		advice = "If that is PostgreSQL, use $DATABASE_URL or port 5432; name another server for tests with --real; "
+	if d.Database != "" {
+		advice = d.adviseOnPort() + "; name another server for tests with --real; "
 	}
 	if d.CouldAnswer(address) {
 		advice = OutboundAdvice + ". " + advice

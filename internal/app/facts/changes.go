@@ -97,12 +97,12 @@ func changesOf(t *trace.Trace, locks map[trace.Location]bool) []*change {
 
 // reportsRows reports whether the server of a request reports the rows that it changes.
 func reportsRows(t *trace.Trace, e *trace.Event) bool {
-	return len(e.Rows) > 0 || e.AllRows || (t.ReportsRows && e.Kind.HasVirtualClock())
+	return len(e.Rows) > 0 || e.AllRows || (t.ReportsRows && t.Controls(e.Kind))
 }
 
 // hasVirtualClock reports whether the clock of a request's database follows the run.
 func hasVirtualClock(t *trace.Trace, e *trace.Event) bool {
-	return reportsRows(t, e) || (t.VirtualDatabaseClock && e.Kind.HasVirtualClock())
+	return reportsRows(t, e) || (t.VirtualDatabaseClock && t.Controls(e.Kind))
 }
 
 // tableKey returns the key that stands for all rows of a table.

@@ -32,7 +32,7 @@ func (f *Facts) ClocksMeet() int {
 	isIdle := f.Calm && !f.DidWork()
 	for i := range f.Events {
 		e := &f.Events[i]
-		isVirtual := f.VirtualDatabaseClock && e.Kind.HasVirtualClock()
+		isVirtual := f.VirtualDatabaseClock && f.Controls(e.Kind)
 		if !e.Kind.IsSQL() || isVirtual || e.Does(trace.Define) {
 			continue
 		}
@@ -59,7 +59,7 @@ func (f *Facts) ReadOfRealTime() int {
 		isInTable := func(stamp trace.ColumnName) bool {
 			return stamp.Table == "" || slices.Contains(e.Objects, stamp.Table)
 		}
-		isVirtual := f.VirtualDatabaseClock && e.Kind.HasVirtualClock()
+		isVirtual := f.VirtualDatabaseClock && f.Controls(e.Kind)
 		returnsRows := e.Does(trace.Select) && !e.Got(trace.Unchanged|trace.Failed)
 		return returnsRows && !isVirtual && slices.ContainsFunc(f.RealClock.Stamped, isInTable)
 	})

@@ -60,10 +60,7 @@ func describeClocks(f *facts.Facts) string {
 		return ""
 	}
 	e := &f.Events[event]
-	advice := "Use --postgres or --migrate in place of --real, which starts a server with a virtual clock"
-	if !e.Kind.HasVirtualClock() {
-		advice = "Let the program send all times itself, or test it on PostgreSQL with --postgres"
-	}
+	advice := "Use " + e.Kind.Flag() + " in place of --real, which starts a server with a virtual clock"
 	query := strings.TrimSpace(format.Shorten(e.Shown, format.RequestLength) + " " + e.Line)
 	return fmt.Sprintf("the database has the real time and the program has virtual time, "+
 		"so a lease or a due time means nothing in this query: %s. %s", query, advice)

@@ -6,6 +6,8 @@ package options
 import (
 	"reflect"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // The defaults and limits of the options.
@@ -52,10 +54,13 @@ type Options struct {
 	Serial       bool     `option:"serial"`
 	SerialIgnore []string `option:"serial-ignore"`
 
-	// Postgres makes holdfast start PostgreSQL. [Options.Resolve] sets it if there is a Migrate, the shell command
-	// that runs once and leaves the data from which each run starts.
-	Postgres bool   `option:"postgres"`
-	Migrate  string `option:"migrate"`
+	// Postgres and MySQL make holdfast start that database. MySQLSettings have the form NAME=VALUE.
+	Postgres      bool     `option:"postgres"`
+	MySQL         bool     `option:"mysql"`
+	MySQLSettings []string `option:"mysql-setting"`
+	// Migrate is the shell command that runs once and leaves the data from which each run starts. Without MySQL,
+	// [Options.Resolve] then sets Postgres.
+	Migrate string `option:"migrate"`
 	// MigrateInputs, if any, are the patterns of the files whose change makes Migrate run again.
 	MigrateInputs []string `option:"migrate-input"`
 	// Outbound makes holdfast answer the calls to other services. [Options.Resolve] sets it if there is a Stubs, the
@@ -109,6 +114,17 @@ func Default() Options {
 
 // HasInvariant reports whether the options state what must hold. A Go test states that with a function.
 func (o *Options) HasInvariant() bool { return o.Check != "" || o.Once != "" || o.Serial }
+
+// SuppliedDatabase returns the kind of database that holdfast starts, or "".
+func (o *Options) SuppliedDatabase() trace.Kind {
+	switch {
+	case o.MySQL:
+		return trace.MySQL
+	case o.Postgres:
+		return trace.Postgres
+	}
+	return ""
+}
 
 // fieldOf returns the field of [Options] that holds an option.
 func fieldOf(option string) reflect.StructField {

@@ -21,6 +21,8 @@ type Section[D ~int64] struct {
 	Outbound       bool     `yaml:"outbound"`
 	Stubs          string   `yaml:"stubs"`
 	Postgres       bool     `yaml:"postgres"`
+	MySQL          bool     `yaml:"mysql"`
+	MySQLSettings  []string `yaml:"mysql-setting"`
 	Migrate        string   `yaml:"migrate"`
 	MigrateInputs  []string `yaml:"migrate-input"`
 	Real           []string `yaml:"real"`

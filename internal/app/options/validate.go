@@ -44,7 +44,7 @@ func (o *Options) Resolve(f FrontEnd) error {
 		return o.checkNumbers(f)
 	}
 	o.Fenced = o.Fenced || o.FailOn == string(checks.Limit)
-	o.Postgres = o.Postgres || o.Migrate != ""
+	o.Postgres = o.Postgres || o.Migrate != "" && !o.MySQL
 	o.Outbound = o.Outbound || o.Stubs != ""
 	if err := cmp.Or(o.resolvePrograms(f), o.checkProgram(f), o.checkNumbers(f)); err != nil {
 		return err
@@ -78,6 +78,11 @@ func (o *Options) checkProgram(f FrontEnd) error {
 	case o.Prepare != "" && len(o.Requests) == 0:
 		return fmt.Errorf("%s calls a server before %s does: add a request, or use %s for a program that is no server",
 			f.Name("prepare"), f.Name("request"), f.Name("setup"))
+	case o.Postgres && o.MySQL:
+		return fmt.Errorf("holdfast starts one database: remove %s or %s, and name that server with %s",
+			f.Name("postgres"), f.Name("mysql"), f.Name("real"))
+	case len(o.MySQLSettings) > 0 && !o.MySQL:
+		return fmt.Errorf("%s is for the server of %s: add that, or remove it", f.Name("mysql-setting"), f.Name("mysql"))
 	case len(o.MigrateInputs) > 0 && o.Migrate == "":
 		return fmt.Errorf("%s names the inputs of a migration: add %s, or remove it",
 			f.Name("migrate-input"), f.Name("migrate"))

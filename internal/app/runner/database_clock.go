@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,20 +10,18 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
-var errRealClock = errors.New("the database is not PostgreSQL")
-
 // noteClockComparison notes that a worker's query compares a time with the clock of a database.
 func (r *run) noteClockComparison(database trace.Kind) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if database.HasVirtualClock() {
+	if r.Controls(database) {
 		r.comparesClock = true
 	} else {
-		r.remarkRealClock(errRealClock)
+		r.remarkRealClock(fmt.Errorf("it is a server of --real. With %s in its place, it does", database.Flag()))
 	}
 }
 
-// reviewClock repeats a finished run if PostgreSQL should have had another clock.
+// reviewClock repeats a finished run if the database should have had another clock.
 func (r *run) reviewClock(servers Servers) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -57,7 +54,7 @@ func describeRewriting(definitions []string) string {
 		"With --postgres in place of --real, no definition is changed", named)
 }
 
-// stopDatabaseClock keeps a delay from ending a lease in PostgreSQL, if that is the run's experiment.
+// stopDatabaseClock keeps a delay from ending a lease in the database, if that is the run's experiment.
 func (r *run) stopDatabaseClock(delay time.Duration) {
 	if r.Experiment.StopsDatabaseClock {
 		r.realServers().StopClock(delay)

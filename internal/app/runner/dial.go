@@ -40,6 +40,7 @@ func (c *Client) Dial(ctx context.Context, address string) (conn net.Conn, err e
 	} else {
 		t = &tap{Conn: conn, client: c, kind: trace.Kind(protocol), dialed: address, decoder: wire.NewDecoder(protocol)}
 		t.followRows()
+		t.noteNegotiation(nil)
 	}
 	switch {
 	case t == nil && port != 0:

@@ -41,10 +41,10 @@ func (t *tap) followRows() {
 	if !ok || !conn.ReportsRows() {
 		return
 	}
-	t.rows = &rowReader{conn: conn, decoder: wire.NewRowDecoder()}
+	t.rows = &rowReader{conn: conn, decoder: wire.NewRowDecoder(string(t.kind))}
 	t.decoder = t.rows.decoder
 	r := t.client.run
-	r.locked(func() { r.ReportsRows, r.rowTaps = true, append(r.rowTaps, t) })
+	r.locked(func() { r.ReportsRows, r.Supplied, r.rowTaps = true, t.kind, append(r.rowTaps, t) })
 }
 
 // Read returns the server's bytes without its reports of rows.

@@ -57,7 +57,7 @@ type run struct {
 
 	// failedCommand is the setup or the check, if it has failed.
 	failedCommand Actor
-	// changedClock is true if the next run has another clock in PostgreSQL.
+	// changedClock is true if the next run has another clock in the database.
 	changedClock bool
 	// startingData and data are the hashes of the files that the workers found and left in the run's directory.
 	startingData, data string
@@ -97,7 +97,7 @@ type run struct {
 	owners map[int]int
 	// shortenedWaits are the waits whose free looks a copy has skipped, and that have not yet lasted as expected.
 	shortenedWaits []trace.BusyWait
-	// comparesClock is true if a worker has compared a time with PostgreSQL's clock.
+	// comparesClock is true if a worker has compared a time with a database's clock that can be virtual.
 	comparesClock bool
 	// rowTaps are the connections whose server reports rows.
 	rowTaps []*tap

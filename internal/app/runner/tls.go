@@ -9,7 +9,7 @@ import (
 )
 
 // An actor's TLS ends before its tap, which sees only plain text. Redis and HTTP accept a handshake in place of the
-// first request. PostgreSQL declines one until a client has shown that it requires TLS, because most clients only
+// first request. A database declines one until a client has shown that it requires TLS, because most clients only
 // prefer it, and would pay for it in every run.
 
 // AcceptTLS reports whether a client may begin a handshake on a connection of [Client.Dial], and returns the host
@@ -26,10 +26,11 @@ func AcceptTLS(conn net.Conn, isFirstWrite bool) (host string, ok bool) {
 	return host, isFirstWrite || t.isNegotiating.Swap(false)
 }
 
-// UsesManagedServer reports whether a connection of [Client.Dial] leads to holdfast's own PostgreSQL.
-func (c *Client) UsesManagedServer(conn net.Conn) bool {
+// MayNeedBinding reports whether a connection of [Client.Dial] leads to holdfast's own PostgreSQL, whose clients may
+// require channel binding.
+func (c *Client) MayNeedBinding(conn net.Conn) bool {
 	t, ok := conn.(*tap)
-	return ok && t.kind == trace.Postgres && c.Postgres
+	return ok && t.kind == trace.Postgres && c.Database == t.kind
 }
 
 // RequireBinding repeats the run, because a client has refused a login without channel binding.
@@ -38,22 +39,23 @@ func (c *Client) RequireBinding() {
 	c.Repeat()
 }
 
-// noteNegotiation is called with each write, and notes a request for TLS that is to be granted.
+// noteNegotiation is called after the dial and with each write, and notes a request for TLS that is to be granted.
 func (t *tap) noteNegotiation(b []byte) {
-	t.isNegotiating.Store(t.kind == trace.Postgres && t.client.RequiresTLS && wire.IsPostgresTLSRequest(b))
+	mayGrant := t.client.RequiresTLS && wire.CanGrantTLS(string(t.kind), t.kind == t.client.Database)
+	t.isNegotiating.Store(mayGrant && t.protocol().IsTLSRequest(b))
 }
 
 // grantTLS changes the reply to such a request, which the connection to the server always declines.
 func (t *tap) grantTLS(reply []byte) {
-	if len(reply) == 1 && t.isNegotiating.Load() {
-		reply[0] = wire.PostgresGrantsTLS
+	if t.isNegotiating.Load() {
+		t.protocol().GrantTLS(reply)
 	}
 }
 
-// reviewTLS repeats a run in which PostgreSQL has declined a client that requires TLS. It returns any other failure of
+// reviewTLS repeats a run in which a database has declined a client that requires TLS. It returns any other failure of
 // the real servers. The caller holds the mutex.
 func (r *run) reviewTLS(failed error) error {
-	if !errors.Is(failed, wire.ErrPostgresTLS) {
+	if !errors.Is(failed, wire.ErrDeclinedTLS) {
 		return failed
 	}
 	if !r.RequiresTLS {

@@ -161,7 +161,10 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 	flags.BoolVar(&s.Fenced, "fenced", false, "")
 	flags.BoolVar(&s.Limits, "show-limits", false, "")
 	flags.BoolVar(&s.Serial, "serial", false, "")
-	flags.BoolVar(&s.Deployment.Postgres, "postgres", false, "")
+	flags.BoolFunc("postgres", "", func(string) error {
+		s.Deployment.Database = trace.Postgres
+		return nil
+	})
 	flags.StringVar(&s.Check, "check", "", "")
 	flags.StringVar(&s.Once, "once", "", "")
 	flags.StringVar(&s.Deployment.Server, "server", "", "")

@@ -25,7 +25,7 @@ const (
 // outlastDatabaseWaiters is the phase that pauses the holder of each such lock before its first write. The timeouts of
 // the user's own database run in real time, which no pause outlasts.
 func (g *program) outlastDatabaseWaiters() (result, error) {
-	if !g.Deployment.Postgres || g.Workers == 1 {
+	if g.Deployment.Database == "" || g.Workers == 1 {
 		return result{}, nil
 	}
 	n, first := g.planner, g.points[0]

@@ -65,12 +65,12 @@ func (c *calibration) weighModel(m *serial.Model) (r result) {
 }
 
 func (c *calibration) adviseOnUnread() string {
-	switch {
-	case c.Postgres:
+	if c.Deployment.Database != "" {
 		const lessData = "test with less data (a request may change %d rows, and a transaction %d of a table), "
 		return fmt.Sprintf(lessData, trace.MaxRows, trace.MaxRowsOfTable)
-	case c.alone.Any(func(e *trace.Event) bool { return e.Kind.HasVirtualClock() }):
-		return "use --postgres in place of --real, "
+	}
+	if query := c.alone.Find(func(e *trace.Event) bool { return e.Kind.IsSQL() }); query >= 0 {
+		return "use " + c.alone.Events[query].Kind.Flag() + " in place of --real, "
 	}
 	return ""
 }

@@ -214,7 +214,7 @@ func (n *planner) adviseOnStore() string {
 	if n.usesStore {
 		return ""
 	}
-	return "uses the Redis in REDIS_URL, or a database of --postgres or --real, and that it "
+	return "uses the Redis in REDIS_URL, or a database of --postgres, --mysql or --real, and that it "
 }
 
 // arrivals lets the workers come one after the other, during the first worker's work, and after its lease.

@@ -44,7 +44,7 @@ func newGuard(servers []backend.Server) *guard {
 const dnsPort = 53
 
 // answer allows or refuses the connection that a process waits for. redis is the address of the
-// simulated Redis, and socketDir has PostgreSQL's socket unless it is empty. bypassed is true if the process would
+// simulated Redis, and socketDir has the database's socket unless it is empty. bypassed is true if the process would
 // lack the preload library in virtual time: it is statically linked, or its environment was cleared.
 func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string) (bypassed bool, err error) {
 	call, ok := g.thread.receive()
@@ -59,7 +59,7 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string)
 	allowed := false
 	switch {
 	case err != nil:
-	case socketDir != "" && path == postgresSocket(socketDir):
+	case socketDir != "" && path == c.DatabaseSocket(socketDir):
 		allowed = true
 	case !ip.IsValid():
 		if path != "" && !isSystemSocket(path) {
@@ -82,8 +82,8 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string)
 func refuse(c *runner.Client, address string) {
 	reason := fmt.Sprintf("%s connects to %s, which was refused. If that is a test server, name its TCP address with "+
 		"--real; a command that runs in real time finds Redis only at REDIS_URL", c.CommandName(), address)
-	if c.Postgres {
-		reason += ", and PostgreSQL only at DATABASE_URL or PGHOST"
+	if c.Database != "" {
+		reason += ", and " + c.Database.Title() + " only at " + c.DatabaseVariables()
 	}
 	c.Unknown(reason)
 }

@@ -47,7 +47,7 @@ func (o *Options) newMigration(s runner.Setting, serverFiles []string, notify fu
 		"holdfast":            dbcache.HashFiles("/proc/self/exe"),
 		"the database server": dbcache.HashFiles(serverFiles...),
 		"the seed":            fmt.Sprint(o.Seed),
-		"a server's option":   fmt.Sprintf("%+v %q %t", s.Deployment, o.Real, o.IsRelease),
+		"a server's option":   fmt.Sprintf("%+v %q %q %t", s.Deployment, o.Real, o.DatabaseSettings, o.IsRelease),
 	}
 	if o.Stubs != "" {
 		m.Conditions["a stub"] = dbcache.HashFiles(dbcache.Literal(o.Stubs))

@@ -16,9 +16,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/app/deployment"
+	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/options"
-	"github.com/holdfast-io/holdfast/internal/app/postgres"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
@@ -34,15 +33,18 @@ type Options struct {
 	MigrateInputs []string `json:"-"`
 	// Requests are shell commands that run against each worker, a server, with $PORT set.
 	Requests []string
+	// DatabaseSettings are the user's settings of holdfast's own database.
+	DatabaseSettings []string `json:"-"`
 	// Real has the URLs of real servers.
 	Real []string
 	// Clones has, for each worker process, the name of a clone of each database in Real.
 	Clones [][]string
-	// Postgres is the data of holdfast's own PostgreSQL, or nil. Migrated is [runner.App.Migrated], and Seed
-	// determines the server's random numbers.
-	Postgres *postgres.Template
-	Migrated time.Duration
-	Seed     uint64
+	// Database is the data of holdfast's own database, or nil, and Addresses are where it answers. Migrated is
+	// [runner.App.Migrated], and Seed determines the server's random numbers.
+	Database  *database.Template
+	Addresses []backend.Server `json:",omitempty"`
+	Migrated  time.Duration
+	Seed      uint64
 	// Redis has the addresses of further simulated servers as the user wrote them, with any passwords.
 	Redis []string
 	// Stubs is the path of the file or directory with the answers to outbound calls, or "".
@@ -62,7 +64,7 @@ func NewOptions(o options.Options) Options {
 	return Options{
 		Command: o.Command, Programs: programs, Requests: o.Requests, Setup: o.Setup, Check: o.Check, Once: o.Once,
 		Real: o.Real, Redis: o.Redis, Migrate: o.Migrate, MigrateInputs: o.MigrateInputs, Seed: o.Seed, Stubs: o.Stubs,
-		Prepare: o.Prepare,
+		Prepare: o.Prepare, DatabaseSettings: o.MySQLSettings,
 	}
 }
 
@@ -91,8 +93,8 @@ type Builder struct {
 	programs []program
 	// claim reserves this process's clones.
 	claim *os.File
-	// database is this process's PostgreSQL server, or nil.
-	database *postgres.Server
+	// database is this process's database server, or nil.
+	database *database.Server
 }
 
 // program is an actor that keeps processes between runs.
@@ -164,11 +166,11 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 			return nil, err
 		}
 	}
-	if o.Postgres != nil {
-		if b.database, err = o.Postgres.NewServer(o.Seed); err != nil {
+	if o.Database != nil {
+		if b.database, err = o.Database.NewServer(o.Seed); err != nil {
 			return nil, err
 		}
-		network := backend.NewNetwork(ctx, append(servers, deployment.PostgresServers()...), b.Monitor)
+		network := backend.NewNetwork(ctx, append(servers, o.Addresses...), b.Monitor)
 		network.Manage(b.database)
 		a.Servers, a.Migrated = network, o.Migrated
 	} else if len(servers) > 0 {

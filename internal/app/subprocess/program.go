@@ -15,10 +15,10 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // Program is a command that runs in virtual time. It starts once for each worker, and every run
@@ -134,9 +134,7 @@ func (p *Program) describe(worker int, s *runner.Setting, locate bool) virtual.P
 	if s.Preloads(worker) {
 		env = append(env, preloadVariable+"=1")
 	}
-	if s.Postgres {
-		env = append(env, deployment.PostgresEnvironment("")...)
-	}
+	env = append(env, s.DatabaseEnvironment("")...)
 	if s.Outbound {
 		env = append(env, withoutProxies...)
 	}
@@ -208,17 +206,18 @@ func (p *Program) attach(c *runner.Client, ended func(error)) (virtual.Program, 
 				c.PrintError(text)
 			}
 		},
-		Unfinished: c.SetUnfinished,
-		Listening:  c.Listening,
-		AcceptTLS:  p.hooks.tlsAcceptor(c, v),
-		Examined:   func() { c.Examined(false) },
-		Seeks:      c.SeeksProcess,
-		Waited:     c.Waited,
-		KnowsWait:  c.KnowsWait,
-		GoRun:      p.hooks.goBuilds.runner(c.Context),
-		CPULimit:   c.CPULimit(),
-		File:       func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
-		IsLog:      func(way virtual.Way, path string) bool { return p.hooks.logs.useIn(c, way, path) },
+		Unfinished:  c.SetUnfinished,
+		Listening:   c.Listening,
+		AcceptTLS:   p.hooks.tlsAcceptor(c, v),
+		PlainPrefix: wire.PlainPrefix,
+		Examined:    func() { c.Examined(false) },
+		Seeks:       c.SeeksProcess,
+		Waited:      c.Waited,
+		KnowsWait:   c.KnowsWait,
+		GoRun:       p.hooks.goBuilds.runner(c.Context),
+		CPULimit:    c.CPULimit(),
+		File:        func(a virtual.Access, path, location string) { accessFile(c, a, path, location) },
+		IsLog:       func(way virtual.Way, path string) bool { return p.hooks.logs.useIn(c, way, path) },
 		Refused: func(path string) {
 			if !isSystemSocket(path) {
 				c.Refused(path)

@@ -16,7 +16,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
@@ -29,7 +28,7 @@ const (
 )
 
 // runInRealTime runs the command as an ordinary process, whose REDIS_URL is a port that leads
-// to the simulated Redis, and whose DATABASE_URL is a socket that leads to holdfast's own PostgreSQL. Virtual time
+// to the simulated Redis, and whose DATABASE_URL is a socket that leads to holdfast's own database. Virtual time
 // advances only while those answer. bypassed is true if a program that would lack the preload library has tried to
 // connect to anything.
 func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, err error) {
@@ -39,14 +38,14 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 	}
 	defer unix.Close(listener)
 	relays, socketDir := []relay{{listener, runner.RedisAddress}}, ""
-	if c.Postgres {
-		socketDir = m.hooks.dir
-		database, err := listenAt(postgresSocket(socketDir))
+	if c.Database != "" {
+		socketDir = m.hooks.dir // unlike a port, a socket in the scratch directory lets no other user in
+		database, err := listenAt(c.DatabaseSocket(socketDir))
 		if err != nil {
 			return 0, false, err
 		}
 		defer unix.Close(database)
-		relays = append(relays, relay{database, deployment.PostgresAddress})
+		relays = append(relays, relay{database, c.DatabaseAddress()})
 	}
 	output, err := os.Create(filepath.Join(m.hooks.dir, "output"))
 	if err != nil {
@@ -82,9 +81,7 @@ func (m *Command) realTimeEnvironment(c *runner.Client, redis netip.AddrPort, so
 	env := []string{fmt.Sprint(redisVariable, "=redis://", redis), "HOLDFAST_DIR=" + c.Dir, "HOLDFAST_WORKER=0"}
 	env = append(env, c.Environment()...) // these lead nowhere in real time, but the user's own might
 	env = append(env, m.env...)
-	if c.Postgres {
-		env = append(env, deployment.PostgresEnvironment(socketDir)...)
-	}
+	env = append(env, c.DatabaseEnvironment(socketDir)...)
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
 		isReplaced := slices.ContainsFunc(env, func(ours string) bool { return strings.HasPrefix(ours, name+"=") })
@@ -107,10 +104,6 @@ func listenOnLoopback() (fd int, address netip.AddrPort, err error) {
 	}
 	return fd, netip.AddrPortFrom(netip.AddrFrom4(loopback), uint16(bound.(*unix.SockaddrInet4).Port)), nil
 }
-
-// postgresSocket returns the path at which clients expect PostgreSQL's socket in a directory. Unlike a port, a socket
-// in the scratch directory lets no other user in.
-func postgresSocket(dir string) string { return filepath.Join(dir, ".s.PGSQL.5432") }
 
 func listenAt(path string) (int, error) {
 	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)

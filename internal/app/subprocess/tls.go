@@ -17,7 +17,7 @@ func (h *Hooks) tlsAcceptor(c *runner.Client, v virtual.Program) func(net.Conn, 
 		if !ok {
 			return nil
 		}
-		if !c.UsesManagedServer(conn) {
+		if !c.MayNeedBinding(conn) {
 			return h.authority.NewSession(host, nil)
 		}
 		binding := &tlsproxy.ChannelBinding{IsRequired: c.RequiresBinding, Require: c.RequireBinding}

@@ -33,14 +33,14 @@ const (
 	call
 	keepsSnapshot
 	snapshotAtAnyQuery
-	virtualClock
+	rewritableClock
 )
 
 // traits is what the stages know about each real server. They ask for these traits, and not for a protocol's name.
 func (k Kind) traits() trait {
 	switch k {
 	case Postgres:
-		return sql | snapshotAtAnyQuery | virtualClock
+		return sql | snapshotAtAnyQuery | rewritableClock
 	case MySQL:
 		return sql | keepsSnapshot
 	case HTTP:
@@ -65,8 +65,14 @@ func (k Kind) KeepsSnapshot() bool { return k.traits()&keepsSnapshot != 0 }
 // TakesSnapshotAtAnyQuery reports whether even a query that reads no table takes the snapshot of its transaction.
 func (k Kind) TakesSnapshotAtAnyQuery() bool { return k.traits()&snapshotAtAnyQuery != 0 }
 
-// HasVirtualClock reports whether holdfast can make the server's clock follow virtual time.
-func (k Kind) HasVirtualClock() bool { return k.traits()&virtualClock != 0 }
+// CanRewriteClock reports whether holdfast can give a server of the user virtual time, by rewriting its queries.
+func (k Kind) CanRewriteClock() bool { return k.traits()&rewritableClock != 0 }
+
+// Title returns the name of a database in messages.
+func (k Kind) Title() string { return map[Kind]string{Postgres: "PostgreSQL", MySQL: "MySQL"}[k] }
+
+// Flag returns the flag that makes holdfast supply a database.
+func (k Kind) Flag() string { return "--" + string(k) }
 
 // Caller is who caused an event.
 type Caller struct {

@@ -21,7 +21,7 @@ type Experiment struct {
 	Deletes []Hash `json:",omitempty"`
 	// Omitted are the effects of the planned faults that are not injected.
 	Omitted Effect `json:",omitempty"`
-	// StopsDatabaseClock freezes PostgreSQL's virtual clock while a fault delays a worker.
+	// StopsDatabaseClock freezes the database's virtual clock while a fault delays a worker.
 	StopsDatabaseClock bool `json:",omitempty"`
 	// BriefProbe runs only the first probe of a plan, and only for as long as a worker is usually active.
 	BriefProbe bool `json:",omitempty"`

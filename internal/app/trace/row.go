@@ -5,16 +5,16 @@ import "time"
 const (
 	// MaxRows bounds the rows of an event.
 	MaxRows = 50
-	// MaxRowsOfTable is how many rows of one table a transaction reports; see report_rows.sql in package wire.
+	// MaxRowsOfTable is how many rows of one table a transaction of PostgreSQL reports; see report_rows.sql in package wire.
 	MaxRowsOfTable = 200
 	// MaxColumns bounds the columns of a row. Columns that have changed are kept first.
 	MaxColumns = 32
 )
 
-// Row is one change of one row, as holdfast's own PostgreSQL has reported it.
+// Row is one change of one row, as holdfast's own database has reported it.
 type Row struct {
 	RowID
-	// Schema is empty for the schema public.
+	// Schema is empty for the schema public, and for the main database in MySQL.
 	Schema string `json:",omitempty"`
 	// Shown names the row without secrets, as in "jobs(7)".
 	Shown  string

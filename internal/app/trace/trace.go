@@ -104,12 +104,14 @@ type Conditions struct {
 	// Revisited is true if the last worker's request went to the first replica. The replica's events are all
 	// assigned to worker 1.
 	Revisited bool `json:",omitempty"`
-	// VirtualDatabaseClock is true if PostgreSQL's clock followed virtual time.
+	// VirtualDatabaseClock is true if the clock of the database that [Trace.Controls] names followed virtual time.
 	VirtualDatabaseClock bool `json:",omitempty"`
 	// RealClock is nil if the run has used no database that the user has named.
 	RealClock *RealClock `json:",omitempty"`
-	// ReportsRows is true if PostgreSQL has reported the rows that each request has changed.
+	// ReportsRows is true if holdfast's own database has reported the rows that each request has changed. Supplied is
+	// the kind of that database.
 	ReportsRows bool `json:",omitempty"`
+	Supplied    Kind `json:",omitempty"`
 	// Probed is true if two fresh workers ran after the others, in place of the check.
 	Probed bool `json:",omitempty"`
 }
@@ -241,3 +243,8 @@ func (t *Trace) Find(match func(*Event) bool) int {
 
 // Any reports whether any event matches.
 func (t *Trace) Any(match func(*Event) bool) bool { return t.Find(match) >= 0 }
+
+// Controls reports whether a kind of database is the one whose clock can be virtual in the run.
+func (t *Trace) Controls(k Kind) bool {
+	return k == t.Supplied || t.Supplied == "" && k.CanRewriteClock()
+}

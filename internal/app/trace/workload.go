@@ -95,7 +95,7 @@ type BusyWait struct {
 
 // Network is what a run finds out about the program's connections only when it is too late. The run is then repeated.
 type Network struct {
-	// RequiresTLS is true if a client of PostgreSQL does not connect without TLS.
+	// RequiresTLS is true if a client of a database does not connect without TLS.
 	RequiresTLS bool `json:",omitempty"`
 	// RequiresBinding is true if such a client also requires channel binding.
 	RequiresBinding bool `json:",omitempty"`

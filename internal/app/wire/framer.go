@@ -81,11 +81,14 @@ func (u Unsupported) Error() string { return string(u) + " is not supported" }
 // Is reports whether the target is [errors.ErrUnsupported].
 func (Unsupported) Is(target error) bool { return target == errors.ErrUnsupported }
 
-// ErrTLS is the error of a client that requires TLS. For PostgreSQL it is ErrPostgresTLS, which the runner can remedy.
+// ErrTLS is the error of a client that requires TLS. It is ErrDeclinedTLS if the runner can grant that.
 const (
 	ErrTLS         = Unsupported("TLS")
-	ErrPostgresTLS = Unsupported("TLS to PostgreSQL")
+	ErrDeclinedTLS = Unsupported("TLS to this database")
 )
+
+// CanGrantTLS reports whether the framer for a server can follow a client to which TLS has been granted.
+func CanGrantTLS(protocol string, isManaged bool) bool { return isManaged || protocol == Postgres }
 
 // scanner splits a stream into messages whose header has their length.
 type scanner struct {

@@ -135,6 +135,9 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 		return
 	case mysqlChangeUser:
 		c.state = mysqlLogin
+		d.reported.abort(true)
+	case mysqlResetConnection:
+		d.reported.abort(true)
 	case mysqlFieldList, mysqlFetch:
 		c.state = mysqlRows
 	case mysqlQuery:
@@ -163,7 +166,12 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 func (d *mysql) Replies(b []byte) (replies []Reply) {
 	d.received.data = append(d.received.data, b...)
 	for {
+		unread := d.received.data
 		_, payload, ok := d.received.next()
+		if ok && d.takeReport(payload) {
+			continue
+		}
+		d.reported.pass(unread[:len(unread)-len(d.received.data)])
 		switch {
 		case !ok:
 			return replies
@@ -179,7 +187,7 @@ func (d *mysql) Replies(b []byte) (replies []Reply) {
 // receive reads a packet of a command's reply, and reports whether it is the last.
 func (d *mysql) receive(c *mysqlCommand, f mysqlFields) (last bool) {
 	if f[0] == mysqlError {
-		return c.fail(f[1:])
+		return d.fail(c, f[1:])
 	}
 	switch c.state {
 	case mysqlLogin:
@@ -210,16 +218,15 @@ func (d *mysql) receive(c *mysqlCommand, f mysqlFields) (last bool) {
 }
 
 // fail reads an error, and reports false for MariaDB's report of progress, which has that form.
-func (c *mysqlCommand) fail(f mysqlFields) bool {
-	const progress, lockWaitTimeout, lockNowait = 0xffff, 1205, 3572
-	code := f.fixed(2)
+func (d *mysql) fail(c *mysqlCommand, f mysqlFields) bool {
+	const progress, lockWaitTimeout, deadlock, lockNowait = 0xffff, 1205, 1213, 3572
+	code, message := f.failure()
 	if code == progress {
 		return false
 	}
-	if bytes.HasPrefix(f, []byte("#")) {
-		f.bytes(6) // the SQLSTATE
-	}
-	c.result.fail(string(f), code == lockWaitTimeout || code == lockNowait)
+	// GET_LOCK reports a deadlock with the same code in MariaDB, and leaves the transaction open.
+	d.failStatement(c.result, code == deadlock && !c.result.tries)
+	c.result.fail(message, code == lockWaitTimeout || code == lockNowait)
 	return true
 }
 
@@ -252,13 +259,13 @@ func (d *mysql) beginResult(c *mysqlCommand, f mysqlFields) bool {
 	switch f[0] {
 	case mysqlOK:
 		count := f[1:]
-		c.result.complete(fmt.Sprintf("OK, %d changed", count.length()))
+		d.completeStatement(c.result, fmt.Sprintf("OK, %d changed", count.length()))
 		return !d.readStatus(f, false).has(mysqlMoreResults)
 	case mysqlLocalFile:
 		d.uploading = true
 		return false
 	}
-	c.result.complete("no rows")
+	d.completeStatement(c.result, "no rows")
 	c.left = f.length()
 	if d.has(mysqlOptionalMetadata|mariaDBCacheMetadata) && len(f) > 0 && f[0] == 0 { // the client knows the columns
 		c.left = 0
@@ -321,6 +328,9 @@ func (d *mysql) readStatus(f mysqlFields, isEOF bool) mysqlStatus {
 	}
 	status := mysqlStatus(f.fixed(2))
 	d.inTransaction = status.has(mysqlInTransaction)
+	if !d.inTransaction {
+		d.reported.idle()
+	}
 	d.backslashes = !status.has(mysqlNoBackslashEscapes)
 	return status
 }

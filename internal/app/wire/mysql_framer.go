@@ -17,6 +17,10 @@ type mysqlFramer struct {
 	unmarked            bool // a request has no COM_STATISTICS behind it yet
 	inResult, wasColumn bool
 	ownStatistics       []bool // for each unanswered COM_STATISTICS, whether it is not the client's
+	// hasQueryAttributes is true as long as both sides have that capability.
+	hasQueryAttributes bool
+	// noteError is nil unless the server is holdfast's own.
+	noteError func(message string)
 }
 
 const (
@@ -62,6 +66,9 @@ func (f *mysqlFramer) command(sequence byte, payload []byte) error {
 	const binlogDump, binlogDumpGTID = 0x12, 0x1e
 	login := !f.sentLogin && len(payload) >= 4
 	f.sentLogin = true
+	if login && binary.LittleEndian.Uint32(payload)&mysqlQueryAttributes == 0 {
+		f.hasQueryAttributes = false
+	}
 	switch {
 	case login && binary.LittleEndian.Uint16(payload)&mysqlTLS != 0:
 		return ErrTLS
@@ -93,7 +100,7 @@ func (f *mysqlFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	payload, continues := packet[mysqlHeader:], f.receiving
 	f.receiving = len(packet) == mysqlFull
 	switch {
-	case continues:
+	case continues, isMySQLReport(payload):
 	case !f.greeted:
 		f.greet(payload)
 	case len(f.ownStatistics) > 0 && packet[3] == 1 && bytes.HasPrefix(payload, []byte("Uptime: ")):
@@ -106,6 +113,10 @@ func (f *mysqlFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 		f.ready, f.unmarked = len(payload) > 0 && payload[0] == mysqlOK, bytes.Equal(payload, []byte{1, 3})
 	case f.asksForFile(payload):
 		return rest, Unsupported("LOAD DATA LOCAL")
+	}
+	if f.noteError != nil && !continues && !isMySQLReport(payload) && bytes.HasPrefix(payload, []byte{mysqlError}) {
+		_, message := mysqlFields(payload[1:]).failure()
+		f.noteError(message)
 	}
 	out.ToClient = append(out.ToClient, packet...)
 	return rest, nil
@@ -144,6 +155,7 @@ func (f *mysqlFramer) greet(payload []byte) {
 	}
 	offered := binary.LittleEndian.Uint16(rest[lower:])
 	f.state.Session, f.state.Withheld = binary.LittleEndian.Uint32(rest), offered&mysqlTLS != 0
+	f.hasQueryAttributes = binary.LittleEndian.Uint16(rest[upper:])&(mysqlQueryAttributes>>16) != 0
 	binary.LittleEndian.PutUint16(rest[lower:], offered&^(mysqlCompress|mysqlTLS))
 	binary.LittleEndian.PutUint16(rest[upper:], binary.LittleEndian.Uint16(rest[upper:])&^mysqlZstd)
 }

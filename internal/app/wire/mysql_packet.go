@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"encoding/binary"
 	"strconv"
 )
@@ -82,6 +83,21 @@ func (f *mysqlFields) length() uint64 {
 
 // text reads a length-encoded string.
 func (f *mysqlFields) text() string { return string(f.bytes(f.length())) }
+
+// terminated reads a string that ends with a zero byte.
+func (f *mysqlFields) terminated() string {
+	text, rest, _ := bytes.Cut(*f, []byte{0})
+	*f = rest
+	return string(text)
+}
+
+// failure reads an error after its first byte.
+func (f mysqlFields) failure() (code uint64, message string) {
+	if code = f.fixed(2); bytes.HasPrefix(f, []byte("#")) {
+		f.bytes(6) // the SQLSTATE
+	}
+	return code, string(f)
+}
 
 // The sizes of the binary protocol's numbers by their type. All other values begin with their length.
 var (

@@ -97,18 +97,21 @@ func (f *postgresFramer) send(b []byte, out *Output) {
 // startupHeader is the length of a first message up to its parameters.
 const startupHeader = 8
 
-// PostgresGrantsTLS is the reply after which a client begins its handshake.
-const PostgresGrantsTLS = 'S'
+// grantPostgresTLS turns the refusal of TLS into the reply after which a client begins its handshake.
+func grantPostgresTLS(reply []byte) {
+	if len(reply) == 1 {
+		reply[0] = 'S'
+	}
+}
 
-// IsPostgresTLSRequest reports whether a message asks PostgreSQL for TLS.
-func IsPostgresTLSRequest(message []byte) bool {
+func isPostgresTLSRequest(message []byte) bool {
 	return string(message) == "\x00\x00\x00\x08\x04\xd2\x16\x2f"
 }
 
 // start handles a connection's first message. It declines a request for encryption.
 func (f *postgresFramer) start(message []byte, out *Output) error {
 	const gssapi = "\x04\xd2\x16\x30"
-	if isTLS := IsPostgresTLSRequest(message); isTLS || string(message[4:]) == gssapi {
+	if isTLS := isPostgresTLSRequest(message); isTLS || string(message[4:]) == gssapi {
 		out.ToClient, f.state.Withheld = append(out.ToClient, 'N'), isTLS
 		return nil
 	}
@@ -124,7 +127,7 @@ func (f *postgresFramer) start(message []byte, out *Output) error {
 	switch {
 	case f.state.User == "": // a request to cancel a query
 	case f.server.Managed:
-		message = withDatabase(message, ManagedName)
+		message = withDatabase(message, ManagedPostgresName)
 	case f.server.Clone != "":
 		if cmp.Or(f.state.Database, f.state.User) != f.server.Database {
 			return Unsupported("another database than the cloned one")

@@ -29,7 +29,7 @@ func exchangeRows(d RowDecoder, sent, received string, size int) (replies []Repl
 func TestClientGetsEverythingButTheRows(t *testing.T) {
 	for _, c := range postgresConversations {
 		for _, size := range []int{1 << 20, 1, 3} {
-			d := NewRowDecoder()
+			d := NewRowDecoder(Postgres)
 			for i, turn := range c.turns {
 				received := turn.received
 				if start, ok := strings.CutSuffix(received, pgReady); ok {
@@ -44,7 +44,7 @@ func TestClientGetsEverythingButTheRows(t *testing.T) {
 }
 
 func TestRowsOfAPipelineAreCommittedAtItsSync(t *testing.T) {
-	d, row := NewRowDecoder(), pgReport(insertedRow)
+	d, row := NewRowDecoder(Postgres), pgReport(insertedRow)
 	exchangeRows(d, pgLogin.sent, pgLogin.received, 1)
 	inserted := pgBound + row + pgDone("INSERT 0 1")
 	first, _ := exchangeRows(d, pgParse("", "INSERT INTO t VALUES ($1)")+pgRun("")+pg('H', ""), pgParsed+inserted, 1)
@@ -98,7 +98,7 @@ func FuzzRowDecoder(f *testing.F) {
 	f.Add("SAVEPOINT a; ROLLBACK TO a", `{"incomplete": true}`, pgDone("SAVEPOINT")+pgDone("ROLLBACK")+pgError("no"))
 	f.Add("DO 1", `{"table": "t", "new": [1], "old": {"a":`, pgDone("RELEASE")+pgReady)
 	f.Fuzz(func(t *testing.T, query, report, received string) {
-		d := NewRowDecoder()
+		d := NewRowDecoder(Postgres)
 		exchangeRows(d, pgLogin.sent, pgLogin.received, 1<<20)
 		replies, passed := exchangeRows(d, pgQuery(query), pgReport(report)+received, 7)
 		if len(passed) > len(received) {

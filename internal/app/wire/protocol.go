@@ -35,6 +35,14 @@ type Protocol struct {
 	Locks                        *LockMonitor
 	isCancellation, namesSession func(b []byte) bool
 
+	// These are needed if holdfast can supply the server. NewHostedFramer replaces NewFramer if that server has a [Host].
+	newRowDecoder   func() RowDecoder
+	NewHostedFramer func(Host) Framer
+	// IsTLSRequest reports whether the next reply to a client's latest write decides about TLS. GrantTLS changes that
+	// reply, which a framer always makes a refusal.
+	IsTLSRequest func(written []byte) bool
+	GrantTLS     func(reply []byte)
+
 	// OtherNames and OtherPorts also suggest that an address belongs to such a database.
 	OtherNames, OtherPorts []string
 	// CanClone is true if package backend can clone the server's databases.
@@ -57,7 +65,7 @@ var protocols = []*Protocol{
 		outcome:    RedisOutcome,
 	},
 	{
-		Name: Postgres, Title: "PostgreSQL", Schemes: []string{"postgres", "postgresql"}, Port: "5432",
+		Name: Postgres, Title: trace.Postgres.Title(), Schemes: []string{"postgres", "postgresql"}, Port: "5432",
 		newDecoder:  func() Decoder { return newPostgres() },
 		NewFramer:   func(s Server) Framer { return &postgresFramer{server: s} },
 		outcome:     sqlOutcome,
@@ -72,12 +80,15 @@ var protocols = []*Protocol{
 		},
 		isCancellation: isPostgresCancellation,
 		namesSession:   namesPostgresSession,
+		newRowDecoder:  newPostgresRowDecoder,
+		IsTLSRequest:   isPostgresTLSRequest,
+		GrantTLS:       grantPostgresTLS,
 		OtherNames:     []string{"pgsql"},
 		OtherPorts:     []string{"6432"}, // PgBouncer
 		CanClone:       true,
 	},
 	{
-		Name: MySQL, Title: "MySQL", Schemes: []string{"mysql", "mariadb"}, Port: "3306",
+		Name: MySQL, Title: trace.MySQL.Title(), Schemes: []string{"mysql", "mariadb"}, Port: "3306",
 		newDecoder:       func() Decoder { return newMySQL() },
 		NewFramer:        func(Server) Framer { return &mysqlFramer{} },
 		outcome:          sqlOutcome,
@@ -89,8 +100,12 @@ var protocols = []*Protocol{
 			Drivers: []string{"mysql"}, Package: "github.com/go-sql-driver/mysql",
 			Source: mysqlSource, Waits: mysqlWaits,
 		},
-		isCancellation: isMySQLCancellation,
-		namesSession:   namesMySQLSession,
+		isCancellation:  isMySQLCancellation,
+		namesSession:    namesMySQLSession,
+		newRowDecoder:   newMySQLRowDecoder,
+		NewHostedFramer: newManagedMySQLFramer,
+		IsTLSRequest:    isMySQLTLSRequest,
+		GrantTLS:        offerMySQLTLS,
 	},
 	{
 		Name: HTTP, Title: "HTTP", Schemes: []string{"http", "https"}, Port: "80",

@@ -44,7 +44,7 @@ func missingParts(p *Protocol) (missing []string) {
 	}
 	if p.NewFramer != nil {
 		_, isClocked := p.NewFramer(Server{}).(ClockedFramer)
-		require(isClocked == kind.HasVirtualClock(), "both or neither of a ClockedFramer and the trait virtualClock")
+		require(isClocked == kind.CanRewriteClock(), "both or neither of a ClockedFramer and the trait rewritableClock")
 	}
 	return missing
 }

@@ -21,13 +21,13 @@ type Server struct {
 	UsesTLS bool
 	// Clone, if set, is the database that programs reach in the place of Database.
 	Clone string
-	// Managed is true for holdfast's own PostgreSQL, which answers at the port of Address on every host. Programs
-	// reach its one database under any name.
+	// Managed is true for holdfast's own database, which answers at the port of Address on every host. Programs
+	// reach its data under any name.
 	Managed bool
 }
 
-// ManagedName is the name of the managed server's database, and of its superuser.
-const ManagedName = "postgres"
+// These are the names of a managed server's default database, and of its superuser.
+const ManagedPostgresName, ManagedMySQLName = "postgres", "holdfast"
 
 // Is reports whether a program's connection to address is meant for this server.
 func (s Server) Is(address string) bool {

@@ -24,10 +24,17 @@ type plannedStatement struct {
 	targets []string
 	// savepoint is the name that it sets, releases or rolls back to.
 	savepoint string
+	// verb is its first keyword, and truncated is the last name in a TRUNCATE.
+	verb, truncated   string
+	beginsTransaction bool
 }
 
 // plan returns the planned form of a statement with its verdicts.
 func (s *statement) plan(verdicts []verdict) (p plannedStatement) {
+	p.verb, p.beginsTransaction = s.verb, s.verdict().begins
+	if s.verb == "TRUNCATE" {
+		p.truncated = s.recent[0].key
+	}
 	for _, v := range verdicts {
 		if !v.commits {
 			p.effect = max(p.effect, v.effect)

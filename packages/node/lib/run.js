@@ -59,7 +59,7 @@ async function runLock (test, lock, options) {
  */
 async function runApp (test, app) {
   const { worker, procfile, programs = {}, scale = {}, request = [], postgres, migrate, setup, check, once, workers, duration, real, cloneDatabases, redis, topology, failOn, fenced, quick, first, orders, faults, grace, lockKey, dataKey, showLimits, budget, seed, ...others } = app
-  const { outbound, stubs, serial, serialIgnore, migrateInput, prepare, ...common } = others
+  const { outbound, stubs, serial, serialIgnore, migrateInput, prepare, mysql, mysqlSetting, ...common } = others
   if (once !== undefined && typeof once !== 'string') throw new TypeError('once must be a string with a regular expression')
   /** @type {(role: string, step: App['setup']) => object | undefined} */
   const command = (role, step) => {
@@ -77,7 +77,8 @@ async function runApp (test, app) {
   const replicas = Object.entries(scale).map(([name, count]) => `${name}=${count}`)
   const search = { 'fail-on': failOn, quick, first, orders, faults, grace: time(grace), 'lock-key': lockKey, 'data-key': dataKey, 'show-limits': showLimits }
   const effects = { outbound, stubs, serial, 'serial-ignore': serialIgnore, 'migrate-input': migrateInput }
-  const options = { ...effects, procfile, scale: replicas, once, workers, postgres, real, 'clone-databases': cloneDatabases, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
+  const database = { postgres, mysql, 'mysql-setting': mysqlSetting }
+  const options = { ...effects, ...database, procfile, scale: replicas, once, workers, real, 'clone-databases': cloneDatabases, redis, topology, fenced, ...search, for: time(duration), budget: time(budget), seed: seed?.toString() }
   const described = { name: test.name, requests, programs: Object.fromEntries(named), ...Object.fromEntries(commands) }
   return run(test, { app: described, options }, common)
 }

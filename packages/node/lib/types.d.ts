@@ -113,7 +113,11 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   duration?: number
   /** Starts PostgreSQL with a virtual clock. Programs find it in DATABASE_URL, and at port 5432 of any host. */
   postgres?: boolean
-  /** Runs once, and leaves the schema and the data from which each run starts. It implies postgres. */
+  /** Starts MySQL or MariaDB with a virtual clock. Programs find it in DATABASE_URL, and at port 3306 of any host. */
+  mysql?: boolean
+  /** Settings of that server, each as NAME=VALUE. */
+  mysqlSetting?: string[]
+  /** Runs once, and leaves the schema and the data from which each run starts. Without mysql, it implies postgres. */
   migrate?: Step
   /** Patterns of the files whose change makes migrate run again. Default: all that it reads. */
   migrateInput?: string[]

@@ -1,59 +1,28 @@
 // The library for holdfast's own PostgreSQL server. The server's clock shows the time that holdfast has put into
 // shared memory, and its timers fire only when holdfast asks. A session that waits for a lock continues only when
 // holdfast resumes it, so that one session runs at a time. Process IDs and random numbers repeat in every run.
-// The server and its children can connect to nothing.
-//
-// internal/app/postgres/sessions_linux.go is the other end, and has the same layout and constants.
 #define _GNU_SOURCE
-#include "../filter.h"
+#include "../database/shared.h"
 #include <dlfcn.h>
 #include <errno.h>
-#include <limits.h>
 #include <linux/futex.h>
-#include <netdb.h>
 #include <pwd.h>
 #include <signal.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/mman.h>
 #include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { SHARED_FD = 4, MAX_SESSIONS = 512, MICROS = 1000000 };
-
 // Session IDs begin above the kernel's largest process ID.
 enum { FIRST_ID = 5000001 };
 
-enum state { GONE, RUNNING, READING, LOCKED, SLEEPING };
-
-// Times are microseconds since 1970, and 0 means never.
-struct session {
-	_Atomic int64_t deadline; // of the earliest timer
-	_Atomic uint32_t id, pid, state;
-	_Atomic uint32_t waits;      // counts the waits, to show progress
-	_Atomic uint32_t due;        // holdfast has asked to fire the timer
-	_Atomic uint32_t terminated; // another session has called pg_terminate_backend
-};
-
-static struct {
-	_Atomic int64_t now;
-	uint64_t seed;
-	_Atomic uint32_t loaded, started;
-	char refused[256]; // the first address that a session has tried to reach
-	struct session sessions[MAX_SESSIONS];
-} *shared; // is null in initdb
-
-// self is null in processes other than sessions.
-static struct session *self;
 static int64_t alarm_at;
 static uint64_t draws;
 static int has_accepted;
@@ -64,15 +33,7 @@ extern const char *pgstat_get_wait_event(uint32_t info) __attribute__((weak));
 enum { CLASS_LOCK = 3, CLASS_CLIENT = 6, CLASS_TIMEOUT = 9 };
 
 __attribute__((constructor)) static void attach(void) {
-	if (!getenv("HOLDFAST_POSTGRES") || !&my_wait_event_info) return;
-	if (!forbid_connections()) {
-		fputs("keeping it off the real network needs seccomp\n", stderr);
-		_exit(1);
-	}
-	void *memory = mmap(0, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED, SHARED_FD, 0);
-	if (memory == MAP_FAILED) return;
-	shared = memory;
-	shared->loaded = 1;
+	if (getenv("HOLDFAST_DATABASE") && &my_wait_event_info && attach_shared()) shared->loaded = 1;
 }
 
 int gettimeofday(struct timeval *restrict t, void *restrict zone) {
@@ -93,50 +54,10 @@ int clock_gettime(clockid_t clock, struct timespec *t) {
 #ifdef __GLIBC__
 typedef __itimer_which_t timer_kind;
 #define SOCKET_ADDRESS __SOCKADDR_ARG
-#define PEER_ADDRESS __CONST_SOCKADDR_ARG
-#define ADDRESS_OF(peer) (peer).__sockaddr__
 #else
 typedef int timer_kind;
 #define SOCKET_ADDRESS struct sockaddr *restrict
-#define PEER_ADDRESS const struct sockaddr *
-#define ADDRESS_OF(peer) (peer)
 #endif
-
-// The filter refuses every connection. The next functions only record the address, because a program may swallow the
-// error, and its run must not pass then. The port is null for a Unix socket.
-static void record_refusal(const char *host, const char *port) {
-	if (!self || *shared->refused) return;
-	snprintf(shared->refused, sizeof shared->refused, "%s%s%s", host, port ? ":" : "", port ? port : "");
-}
-
-// A name cannot be resolved without a connection, so it would never get as far as connect.
-int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints, struct addrinfo **found) {
-	if (self && host && port) {
-		record_refusal(host, port);
-		return EAI_FAIL;
-	}
-	__typeof__(getaddrinfo) *real = dlsym(RTLD_NEXT, "getaddrinfo");
-	return real(host, port, hints, found);
-}
-
-static int is_own_address(int fd, const struct sockaddr *address, socklen_t size) {
-	struct sockaddr_storage own;
-	socklen_t own_size = sizeof own;
-	return syscall(SYS_getsockname, fd, &own, &own_size) == 0 && own_size == size && memcmp(&own, address, size) == 0;
-}
-
-int connect(int fd, PEER_ADDRESS peer, socklen_t size) {
-	const struct sockaddr *address = ADDRESS_OF(peer);
-	// Release 14 collects its statistics through a socket that is connected to itself.
-	if (is_own_address(fd, address, size)) return syscall(SYS_connect, fd, address, size, CONNECT_KEY);
-	char host[INET6_ADDRSTRLEN], port[sizeof "65535"];
-	if (address->sa_family == AF_UNIX) {
-		record_refusal(((const struct sockaddr_un *)address)->sun_path, 0);
-	} else if (!getnameinfo(address, size, host, sizeof host, port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV)) {
-		record_refusal(host, port);
-	}
-	return syscall(SYS_connect, fd, address, size, 0);
-}
 
 // All timeouts of a session share one alarm.
 int setitimer(timer_kind which, const struct itimerval *restrict timer, struct itimerval *restrict old) {
@@ -144,11 +65,6 @@ int setitimer(timer_kind which, const struct itimerval *restrict timer, struct i
 	int64_t delay = timer->it_value.tv_sec * MICROS + timer->it_value.tv_usec;
 	alarm_at = delay ? shared->now + delay : 0;
 	return 0;
-}
-
-static void publish(struct session *s, enum state state) {
-	s->state = state;
-	syscall(SYS_futex, &s->state, FUTEX_WAKE, INT_MAX);
 }
 
 // awaits_checkpointer reports whether the session naps until the checkpointer, which runs in real time, has started or
@@ -219,12 +135,6 @@ int accept(int fd, SOCKET_ADDRESS address, socklen_t *restrict length) {
 	int connection = accept4(fd, address, length, 0);
 	has_accepted = shared && connection >= 0;
 	return connection;
-}
-
-static struct session *with_id(uint32_t id) {
-	for (int i = 0; i < MAX_SESSIONS; i++)
-		if (shared->sessions[i].id == id) return &shared->sessions[i];
-	return NULL;
 }
 
 pid_t fork(void) {

@@ -29,7 +29,7 @@ gunicorn --bind 127.0.0.1:46381 --timeout 300 netbox.wsgi >/dev/null 2>&1 &
 until curl -s -o /dev/null 127.0.0.1:46381/api/; do sleep 1; done
 for request in 1 2; do
 	curl -s -o /dev/null -w "request $request: %{http_code}\n" \
-		-H 'Authorization: Token 0123456789012345678901234567890123456789' --json '{}' \
+		-H @authorization.txt --json '{}' \
 		127.0.0.1:46381/api/ipam/prefixes/1/available-ips/
 done
 netbox rqworker --burst >/dev/null 2>&1

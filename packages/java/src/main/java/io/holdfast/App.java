@@ -74,12 +74,22 @@ public final class App extends Options<App> {
         return flag("postgres", true);
     }
 
-    /** Starts PostgreSQL, and runs a step once. Each run starts from the schema and the data that it leaves. */
+    /** Starts MySQL or MariaDB with a virtual clock. Programs find it at port 3306 of any host. */
+    public App mysql() {
+        return flag("mysql", true);
+    }
+
+    /** Gives that server settings, each as NAME=VALUE. */
+    public App mysqlSetting(String... settings) {
+        return flag("mysql-setting", List.of(settings));
+    }
+
+    /** Runs a step once, on MySQL or else on PostgreSQL. Each run starts from the schema and the data that it leaves. */
     public App migrate(Step migration) {
         return step("migrate", migration);
     }
 
-    /** Starts PostgreSQL, and runs a shell command once. Each run starts from what it leaves. */
+    /** Runs a shell command once, on MySQL or else on PostgreSQL. Each run starts from what it leaves. */
     public App migrate(String command) {
         return step("migrate", command);
     }

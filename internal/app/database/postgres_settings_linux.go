@@ -1,4 +1,4 @@
-package postgres
+package database
 
 import (
 	"context"
@@ -25,10 +25,10 @@ SELECT
   coalesce(string_agg(DISTINCT format('%s in %I', name, datname), ', ') FILTER (WHERE NOT is_copied), '')
 FROM settings`
 
-// AdoptSettings gives the database that programs use the settings of the database that a migration has created, whose
+// adoptSettings gives the database that programs use the settings of the database that a migration has created, whose
 // name leads there too. It returns the settings that have no effect, as in "search_path in shop", or "".
-func (s *Server) AdoptSettings(ctx context.Context) (skipped string, err error) {
-	err = s.asSuperuser(ctx, func(ctx context.Context, db *sql.DB) error {
+func (p *postgres) adoptSettings(ctx context.Context) (skipped string, err error) {
+	err = p.asSuperuser(ctx, func(ctx context.Context, db *sql.DB) error {
 		var statements string
 		if err := db.QueryRowContext(ctx, otherSettings).Scan(&statements, &skipped); err != nil || statements == "" {
 			return err

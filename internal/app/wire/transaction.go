@@ -6,21 +6,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// RowDecoder is the decoder for a database that has run [ReportRowsSQL].
-type RowDecoder struct{ *postgres }
-
-// NewRowDecoder returns the decoder of a new connection.
-func NewRowDecoder() RowDecoder {
-	d := newPostgres()
-	d.reported = &transaction{}
-	return RowDecoder{d}
-}
-
-// TakeForClient returns what the server has sent since the previous call, without the notices about rows. It keeps an
-// incomplete message back.
-func (d RowDecoder) TakeForClient() []byte {
-	b := d.reported.forClient
-	d.reported.forClient = nil
+// TakeForClient implements [RowDecoder].
+func (s *session) TakeForClient() []byte {
+	b := s.reported.forClient
+	s.reported.forClient = nil
 	return b
 }
 
@@ -51,36 +40,20 @@ func (t *transaction) pass(b []byte) {
 	}
 }
 
-// takeNotice reports whether a notice is about rows, and then adds its row to the query that the server is executing.
-func (d *postgres) takeNotice(body []byte) bool {
-	fields, t := postgresFields(body), d.reported
-	if t == nil || fields['C'] != RowNoticeCode {
-		return false
-	}
-	report, res := parseRowReport(fields['M']), d.executing()
+// add adds a reported row to the query that the server is executing, which may be nil.
+func (t *transaction) add(res *result, report rowReport) {
 	t.isIncomplete = t.isIncomplete || report.Incomplete
 	switch {
 	case res == nil:
 	case report.Table == "" || len(res.changed) == trace.MaxRows:
 		res.omitsRows = true
+	case report.Permanent:
+		row := report.row()
+		row.Fate, res.changed = trace.Committed, append(res.changed, row)
 	default:
 		row := report.row()
 		res.changed, t.rows = append(res.changed, row), append(t.rows, row)
 	}
-	return true
-}
-
-// executing returns the result of the query that the server is executing, or nil. A deferred trigger runs at the Sync
-// after its query.
-func (d *postgres) executing() *result {
-	d.skip()
-	if len(d.pending) > 0 && d.pending[0].result != nil {
-		return d.pending[0].result
-	}
-	if n := len(d.results); n > 0 {
-		return d.results[n-1]
-	}
-	return nil
 }
 
 // complete follows the command tag of a query's next statement. The receiver may be nil.
@@ -142,6 +115,14 @@ func (t *transaction) rollBackToSavepoint() {
 	}
 	setFate(t.rows[kept:], trace.RolledBack)
 	t.rows = slices.Delete(t.rows, kept, len(t.rows))
+}
+
+// rollBack rolls back those of the transaction's rows that a failed statement has changed.
+func (t *transaction) rollBack(failed []*Row) {
+	if first := slices.IndexFunc(t.rows, func(row *Row) bool { return slices.Contains(failed, row) }); first >= 0 {
+		setFate(t.rows[first:], trace.RolledBack)
+		t.rows = t.rows[:first]
+	}
 }
 
 func (t *transaction) end(fate trace.Fate) {

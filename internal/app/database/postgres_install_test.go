@@ -1,6 +1,6 @@
 //go:build linux
 
-package postgres
+package database
 
 import (
 	"os"
@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestFirstUsable(t *testing.T) {
+func TestFirstUsablePostgres(t *testing.T) {
 	fake := func(version string) string {
 		dir := t.TempDir()
 		script := "#!/bin/sh\necho 'postgres (PostgreSQL) " + version + "'\n"
@@ -19,12 +19,13 @@ func TestFirstUsable(t *testing.T) {
 		return dir
 	}
 	old, current := fake("13.4"), fake("18beta1 (Debian)")
-	if got, err := firstUsable([]string{old, current}); err != nil || got != (Installation{current, 18}) {
+	if got, err := firstUsablePostgres([]string{old, current}); err != nil || got.Release != 18 {
 		t.Errorf("got %v, %v", got, err)
 	}
 	for want, dirs := range map[string][]string{"none is installed": nil, "has release 13": {old}} {
-		_, err := firstUsable(dirs)
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasSuffix(err.Error(), installCommand()) {
+		_, err := firstUsablePostgres(dirs)
+		command := postgresPackages.installCommand()
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasSuffix(err.Error(), command) {
 			t.Errorf("got %v, want %q and a command", err, want)
 		}
 	}

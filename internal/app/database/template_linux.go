@@ -1,4 +1,4 @@
-package postgres
+package database
 
 import (
 	"bytes"
@@ -20,26 +20,29 @@ import (
 
 // NewTemplate returns a template whose directory of data does not exist yet, and a function that removes it with the
 // directories of its servers.
-func NewTemplate(i Installation, library string) (_ *Template, remove func() error, err error) {
-	if !slices.Contains(sql.Drivers(), driver) {
-		return nil, nil, errors.New("this build of holdfast has no PostgreSQL client: set Servers to servers.Real()")
+func NewTemplate(i Installation, settings []string) (_ *Template, remove func() error, err error) {
+	t := &Template{Installation: i, Settings: settings}
+	p := t.product()
+	if !slices.Contains(sql.Drivers(), p.driver) {
+		return nil, nil, fmt.Errorf("this build of holdfast has no %s client: set Servers to servers.Real()", i.Title())
 	}
-	t := &Template{Installation: i, Library: library, UID: unprivilegedUser()}
+	if t.Library, err = p.library(); err != nil {
+		return nil, nil, err
+	}
+	if p.refusesRoot {
+		t.UID = unprivilegedUser()
+	}
 	if remove, err = t.createRoot(); err != nil {
-		return nil, nil, fmt.Errorf("create a directory for PostgreSQL: %w", err)
+		return nil, nil, fmt.Errorf("create a directory for %s: %w", i.Title(), err)
 	}
 	t.Data = filepath.Join(t.Root, "template")
 	return t, remove, nil
 }
 
-// Initialize gives the template an empty database.
-func (t *Template) Initialize(ctx context.Context) error {
-	const unicodeLocale = "C.UTF-8"
-	err := t.initialize(ctx, unicodeLocale)
-	if err != nil && strings.Contains(err.Error(), unicodeLocale) {
-		t.KnowsOnlyASCII, err = true, t.initialize(ctx, "C")
-	}
-	return err
+// Initialize gives the template an empty database. The remarks are about what a test then lacks.
+func (t *Template) Initialize(ctx context.Context) (remarks []string, err error) {
+	t.isNew = true
+	return t.product().initialize(t, ctx)
 }
 
 // unprivilegedUser returns the user that runs the servers for root, whom PostgreSQL refuses. That user has no
@@ -57,7 +60,7 @@ func unprivilegedUser() int {
 }
 
 // lockFile is locked for as long as its directory is in use.
-const lockFile = "postgres.lock"
+const lockFile = "database.lock"
 
 func (t *Template) createRoot() (remove func() error, err error) {
 	parent := t.tempDir()
@@ -85,7 +88,7 @@ func (t *Template) createRoot() (remove func() error, err error) {
 func (t *Template) tempDir() string {
 	const maxLength = 40 // leaves room in the 107 bytes of a socket's path
 	dir, err := filepath.Abs(os.TempDir())
-	isUsable := err == nil && len(dir) <= maxLength && !strings.ContainsAny(dir, "\"$`\\")
+	isUsable := err == nil && len(dir) <= maxLength && !strings.ContainsAny(dir, "\"$`\\@() ")
 	if isUsable && (t.UID == 0 || isPublic(dir)) {
 		return dir
 	}
@@ -123,17 +126,15 @@ func (t *Template) chown(path string) error {
 	return os.Lchown(path, t.UID, t.UID)
 }
 
-// initialize creates the data with a locale for the classes of characters. Texts sort by their bytes on every machine.
-func (t *Template) initialize(ctx context.Context, ctype string) error {
+// run runs a program of the installation to its end.
+func (t *Template) run(ctx context.Context, program string, args ...string) error {
 	library, err := t.openLibrary()
 	if err != nil {
 		return err
 	}
 	defer library.Close()
 	var output bytes.Buffer
-	cmd := t.command(library, "initdb", "--pgdata", t.Data, "--username", superuser, "--auth", "trust",
-		"--encoding", "UTF8", "--locale", "C", "--lc-ctype", ctype,
-		"--wal-segsize", "1", "--no-sync", "--no-instructions")
+	cmd := t.command(library, program, args...)
 	cmd.Stderr = &output
 	done, err := child.Start(cmd, syscall.SIGKILL)
 	if err != nil {
@@ -148,15 +149,15 @@ func (t *Template) initialize(ctx context.Context, ctype string) error {
 	}
 	kill()
 	if ctx.Err() == nil && !cmd.ProcessState.Success() {
-		return fmt.Errorf("%s failed: %s", cmd.Path, bytes.TrimSpace(output.Bytes()))
+		return fmt.Errorf("%s failed: %s", cmd.Path, lastErrors(output.String()))
 	}
 	return ctx.Err()
 }
 
 // command returns a program of the installation with the library. It has nothing of the user's environment, whose
-// PG variables are meant for another server.
-func (t *Template) command(library *os.File, name string, args ...string) *exec.Cmd {
-	cmd := exec.Command(filepath.Join(t.Bin, name), args...)
+// variables are meant for another server.
+func (t *Template) command(library *os.File, program string, args ...string) *exec.Cmd {
+	cmd := exec.Command(program, args...)
 	cmd.Dir, cmd.ExtraFiles = t.Root, []*os.File{library}
 	cmd.Env = []string{"LD_PRELOAD=/proc/self/fd/3", "TZ=UTC", "PATH=/usr/bin:/bin"}
 	if path := os.Getenv("LD_LIBRARY_PATH"); path != "" {

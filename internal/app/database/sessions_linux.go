@@ -1,4 +1,4 @@
-package postgres
+package database
 
 import (
 	"errors"
@@ -10,14 +10,23 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// shared is the memory that the server's library also maps. The library describes the fields.
+// shared is the memory that the server's library also maps. adapter/virtual/library/database/shared.h describes the
+// fields.
 type shared struct {
 	now             atomic.Int64
 	seed            uint64
 	loaded, started atomic.Uint32
 	refused         [256]byte
 	sessions        [512]slot
+
+	longestWait, question atomic.Int64
+	phase                 atomic.Uint32
+	touched               [4096]bool
+	answer                [256 << 10]byte
 }
+
+// The phases of a server after its start.
+const serving, stopping = 1, 2
 
 type slot struct {
 	deadline               atomic.Int64
@@ -43,10 +52,6 @@ func (s *shared) unmap() error { return unix.MunmapPtr(unsafe.Pointer(s), unsafe
 // SetTime sets the server's clock, which is frozen until the next call.
 func (s *Server) SetTime(now time.Time) { s.shared.now.Store(now.UnixMicro()) }
 
-// Refused returns the first address that a session has tried to reach since the reset, or "". The server can connect
-// to nothing.
-func (s *Server) Refused() string { return unix.ByteSliceToString(s.shared.refused[:]) }
-
 // State is what a session is doing.
 type State uint32
 
@@ -56,31 +61,44 @@ const (
 	Running        // works, or waits for a process of the server
 	Reading        // waits for its client
 	Locked         // waits for a lock
-	Sleeping       // waits in pg_sleep
+	Sleeping       // runs a statement that sleeps
+	Asking         // waits for [Host.Answer]
 )
 
 // IsParked reports whether the session waits for [Session.Resume].
 func (s State) IsParked() bool { return s == Locked || s == Sleeping }
 
-// Session is the server's process for one connection. The zero value is a session that is gone.
+// Session is the server's process or thread for one connection. The zero value is a session that is gone.
 type Session struct {
-	id   uint32
-	slot *slot
+	id     uint32
+	slot   *slot
+	server *Server
 }
 
-// Session returns the session with a process ID, as the server reports it.
+// Session returns the session with an ID, as the server reports it.
 func (s *Server) Session(id uint32) Session {
 	for i := range s.shared.sessions {
 		if slot := &s.shared.sessions[i]; id != 0 && slot.id.Load() == id {
-			return Session{id, slot}
+			return Session{id, slot, s}
 		}
 	}
 	return Session{}
 }
 
-func (s *Server) releaseSessions() {
+// liveSessions returns the sessions that are not gone.
+func (s *Server) liveSessions() (all []Session) {
 	for i := range s.shared.sessions {
-		s.Session(s.shared.sessions[i].id.Load()).Resume()
+		slot := &s.shared.sessions[i]
+		if id := slot.id.Load(); id != 0 {
+			all = append(all, Session{id, slot, s})
+		}
+	}
+	return all
+}
+
+func (s *Server) releaseSessions() {
+	for _, session := range s.liveSessions() {
+		session.Resume()
 	}
 }
 
@@ -109,7 +127,7 @@ func (s Session) Deadline() (_ time.Time, ok bool) {
 	return time.UnixMicro(micros), micros != 0
 }
 
-// IsTerminated reports whether pg_terminate_backend has sent SIGTERM to the session.
+// IsTerminated reports whether another session has ended this one.
 func (s Session) IsTerminated() bool { return s.State() != Gone && s.slot.terminated.Load() != 0 }
 
 // The operations of the system call futex.
@@ -117,7 +135,7 @@ const futexWait, futexWake = 0, 1
 
 // Resume lets a parked session continue, if it can.
 func (s Session) Resume() {
-	if s.State().IsParked() {
+	if state := s.State(); state.IsParked() || state == Asking {
 		s.slot.state.Store(uint32(Running))
 		_, _, _ = unix.Syscall(unix.SYS_FUTEX, uintptr(unsafe.Pointer(&s.slot.state)), futexWake, 1)
 	}
@@ -132,7 +150,8 @@ func (s Session) Expire() {
 	if s.State().IsParked() {
 		s.Resume()
 	} else if pid := int(s.slot.pid.Load()); pid != 0 {
-		_ = unix.Kill(pid, unix.SIGUSR1) // it only interrupts the wait, and the process may have exited
+		signal := s.server.template.product().interrupt
+		_, _, _ = unix.Syscall(unix.SYS_TKILL, uintptr(pid), uintptr(signal), 0) // the thread may have exited
 	}
 }
 

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package postgres
+package database
 
 import (
 	"context"
@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-var errPlatform = errors.New("PostgreSQL runs in virtual time only on Linux")
+var errPlatform = errors.New("a database runs in virtual time only on Linux")
 
 // Server is a server on a copy of a template. There is none on this platform.
 type Server struct{}
 
 // NewTemplate always fails on this platform.
-func NewTemplate(Installation, string) (*Template, func() error, error) {
+func NewTemplate(Installation, []string) (*Template, func() error, error) {
 	return nil, nil, errPlatform
 }
 
 // Initialize always fails on this platform.
-func (*Template) Initialize(context.Context) error { return errPlatform }
+func (*Template) Initialize(context.Context) ([]string, error) { return nil, errPlatform }
 
 // NewServer always fails on this platform.
 func (*Template) NewServer(uint64) (*Server, error) { return nil, errPlatform }
@@ -30,14 +30,8 @@ func (*Server) IsStarted() bool { return false }
 // Reset always fails on this platform.
 func (*Server) Reset(context.Context, time.Time) error { return errPlatform }
 
-// Exec always fails on this platform.
-func (*Server) Exec(context.Context, string) error { return errPlatform }
-
-// AdoptSettings always fails on this platform.
-func (*Server) AdoptSettings(context.Context) (string, error) { return "", errPlatform }
-
 // Save always fails on this platform.
-func (*Server) Save(context.Context) (*Template, error) { return nil, errPlatform }
+func (*Server) Save(context.Context) (*Template, []string, error) { return nil, nil, errPlatform }
 
 // Close does nothing.
 func (*Server) Close() error { return nil }

@@ -1,0 +1,82 @@
+// Package database runs the PostgreSQL and MySQL servers of holdfast test, whose clock is virtual.
+//
+// A [Template] is a data directory that no server uses. Each [Server] runs on a copy of a template, and returns to that
+// state before each run. A library in adapter/virtual/library gives the server its clock, and lets holdfast control
+// each [Session].
+//
+// The files whose names begin with postgres or mysql have all that differs between the servers.
+package database
+
+import (
+	"os/exec"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Installation is an installed release of a server.
+type Installation struct {
+	Kind trace.Kind
+	// Program is the path of the server, and Release is its major version.
+	Program string
+	Release int
+	// IsMariaDB is true if that server stands in for MySQL.
+	IsMariaDB bool `json:",omitempty"`
+}
+
+// Find returns the server of a kind that is in the search path, or else one that a system package has installed.
+func Find(kind trace.Kind) (Installation, error) {
+	if kind == trace.MySQL {
+		return findMySQL()
+	}
+	return findPostgres()
+}
+
+// Title returns the name of the server in messages.
+func (i Installation) Title() string {
+	if i.IsMariaDB {
+		return "MariaDB"
+	}
+	return i.Kind.Title()
+}
+
+// Files returns patterns of the files that change with the version of the server or of an extension.
+func (i Installation) Files() []string {
+	if i.Kind == trace.Postgres {
+		return append(postgresExtensions(i), i.Program)
+	}
+	return []string{i.Program}
+}
+
+// Template is the data from which each run starts. Worker processes get it as JSON.
+type Template struct {
+	Installation
+	// Settings are the user's settings of the server, in the form NAME=VALUE.
+	Settings []string `json:",omitempty"`
+	// Library is the path of the servers' preload library.
+	Library string
+	// Root is a private directory that has the template and the directories of all servers. Data is the template.
+	Root, Data string
+	// UID is the user that runs the servers, or 0 for the current user.
+	UID int
+
+	// isNew is true from [Template.Initialize] until a server has saved the data.
+	isNew bool
+}
+
+// packageNames has the arguments with which each package manager installs a server.
+type packageNames struct{ apt, dnf, apk, pacman, conda string }
+
+// installCommand returns the command for this machine's package manager.
+func (p packageNames) installCommand() string {
+	for _, manager := range [][2]string{
+		{"apt-get", "sudo apt-get install " + p.apt},
+		{"dnf", "sudo dnf install " + p.dnf},
+		{"apk", "sudo apk add " + p.apk},
+		{"pacman", "sudo pacman -S " + p.pacman},
+	} {
+		if _, err := exec.LookPath(manager[0]); err == nil {
+			return manager[1]
+		}
+	}
+	return "conda install -c conda-forge " + p.conda
+}
