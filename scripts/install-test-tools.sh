@@ -3,7 +3,7 @@
 #
 #   scripts/install-test-tools.sh [--dry-run]
 #
-# System packages come from the system's package manager, other versions of Redis and Valkey
+# System packages come from the system's package manager, MySQL and other versions of Redis and Valkey
 # go into the user's cache directory, and install-adapters.sh gets the lock libraries of other
 # languages. It installs only what is missing, uses sudo only when it is not root, and leaves
 # no new service running. What cannot be installed is reported: its tests then skip, or fail
@@ -82,31 +82,31 @@ missing() {
 }
 
 # Servers besides the system's own, from conda-forge: the directory that the tests look in
-# (cluster/process/versions_test.go), and the package, which is named after its program.
+# (cluster/process/versions_test.go), the package, its program, and any further package.
 servers=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast/servers
 other_servers() {
 	cat <<LIST
-redis-6.2.5 redis-server=6.2.5
-redis-8.8.0 redis-server=8.8.0
-valkey-9.1.0 valkey-server=9.1.0
+redis-6.2.5 redis-server=6.2.5 redis-server
+redis-8.8.0 redis-server=8.8.0 redis-server
+valkey-9.1.0 valkey-server=9.1.0 valkey-server
+mysql-8.4.2 mysql-server=8.4.2 mysqld mysql-client=8.4.2
 LIST
 }
 
 # missing_servers prints the lines of other_servers that are not installed.
 missing_servers() {
 	[ "$(uname -s)" = Linux ] || return 0
-	other_servers | while read -r dir package; do
-		[ -x "$servers/$dir/${package%=*}" ] && [ "$(cat "$servers/$dir/.installed" 2>/dev/null)" = "$package" ] ||
-			echo "$dir $package"
+	other_servers | while read -r dir package program further; do
+		[ -x "$servers/$dir/$program" ] && [ "$(cat "$servers/$dir/.installed" 2>/dev/null)" = "$package" ] ||
+			echo "$dir $package $program $further"
 	done
 }
 
 install_servers() {
-	missing_servers | while read -r dir package; do
-		program=${package%=*}
+	missing_servers | while read -r dir package program further; do
 		rm -rf "${servers:?}/$dir"
 		mkdir -p "$servers/$dir"
-		if "$(dirname "$0")/conda.sh" "$servers/$dir/env" "$package" </dev/null &&
+		if "$(dirname "$0")/conda.sh" "$servers/$dir/env" "$package" ${further:+"$further"} </dev/null &&
 			ln -s "env/bin/$program" "$servers/$dir/$program" && "$servers/$dir/$program" --version >/dev/null; then
 			echo "$package" >"$servers/$dir/.installed"
 		else
@@ -126,7 +126,7 @@ wanted=$(missing)
 say "this will install:"
 {
 	[ -z "$wanted" ] || echo "system packages, as root:$wanted"
-	missing_servers | while read -r dir package; do echo "$package from conda-forge, into $servers/$dir"; done
+	missing_servers | while read -r dir package _; do echo "$package from conda-forge, into $servers/$dir"; done
 	echo "the lock libraries that adapters/ lists, from PyPI, npm, Maven Central and crates.io, unless they are there"
 	[ "${HOLDFAST_WITHOUT_DOCKER:-}" = 1 ] ||
 		echo "later, unless a Docker engine is running: docker.io and iptables, as root (HOLDFAST_WITHOUT_DOCKER=1 leaves them out)"

@@ -179,6 +179,9 @@ func (t tester) testCommands(s program.Spec, m mode) *judge.Report {
 	if s.NeedsDatabase() {
 		args = append(args, "--migrate", command("migrate"))
 	}
+	if s.Database == program.MySQL { // the model has the default isolation level of PostgreSQL
+		args = append(args, "--mysql", "--mysql-setting", "transaction_isolation=READ-COMMITTED")
+	}
 	switch procfile := "app: " + command("run") + "\n"; s.Form {
 	case program.Sleeper, program.Poller:
 		procfile += "idle: " + command("accompany") + "\n"

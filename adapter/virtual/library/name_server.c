@@ -21,6 +21,10 @@ void detach_name_server(int fd) {
 	attachments[fd].server_end = 0;
 }
 
+void move_name_server(int from, int to) {
+	if (asks_name_server(from)) attachments[from].inode = socket_inode(to);
+}
+
 void attach_name_server(int fd, const struct sockaddr *to, socklen_t len) {
 	// The port has the same place for both families.
 	if (!to || !is_internet(to->sa_family) || ((const struct sockaddr_in *)to)->sin_port != htons(DNS_PORT)) return;
@@ -28,7 +32,8 @@ void attach_name_server(int fd, const struct sockaddr *to, socklen_t len) {
 	if (note_peer(fd, to, len) || asks_name_server(fd)) return;
 	if (KERNEL(SYS_socketpair, AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, pair)) return;
 	KERNEL(SYS_fcntl, pair[0], F_SETFL, KERNEL(SYS_fcntl, fd, F_GETFL));
-	KERNEL(SYS_dup3, pair[0], fd, O_CLOEXEC);
+	note_pair(pair, SOCK_DGRAM);
+	replace_watched(fd, pair[0]); // Netty watches its socket before the first query
 	KERNEL(SYS_close, pair[0]);
 	attachments[fd].server_end = pair[1];
 	attachments[fd].inode = socket_inode(fd);

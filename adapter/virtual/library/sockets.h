@@ -61,6 +61,15 @@ int drops_datagrams(int fd);
 void attach_name_server(int fd, const struct sockaddr *to, socklen_t len), detach_name_server(int fd);
 int asks_name_server(int fd);
 
+// move_name_server keeps that for the socket that replaces it in a copy.
+void move_name_server(int from, int to);
+
+// note_pair notes the ends of a new pair of sockets, so that a copy can make it anew.
+void note_pair(const int two[2], int type);
+
+// replace_watched makes a descriptor a duplicate of another one, and keeps it in the epoll sets that watch it.
+void replace_watched(int fd, int with);
+
 // answer_query returns the size of the query.
 size_t answer_query(int fd, const unsigned char *query, size_t size);
 

@@ -56,7 +56,7 @@ func TestManagedServerConnectsToNothing(t *testing.T) {
 	address, socket := startDecoy(t, "tcp", "127.0.0.1:0", &visits), startUnixDecoy(t, &visits)
 	_, port, _ := net.SplitHostPort(address)
 	fill := strings.NewReplacer("PORT", port, "DIRECTORY", filepath.Dir(socket)).Replace
-	n := managedNetwork(t, fill(`CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink;
+	n := managedNetwork(t, "postgres", fill(`CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink;
 		CREATE SERVER billing FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port 'PORT');
 		CREATE USER MAPPING FOR PUBLIC SERVER billing;
 		CREATE FOREIGN TABLE invoices (id int) SERVER billing`))
@@ -78,8 +78,8 @@ func TestManagedServerConnectsToNothing(t *testing.T) {
 			if n := visits.Swap(0); n > 0 {
 				t.Errorf("the decoy got %d connections", n)
 			}
-			foreign, _ := errors.AsType[foreignServerError](err)
-			if foreign.address != c.refused || err != nil && !errors.Is(err, errors.ErrUnsupported) {
+			isRefusal := errors.Is(err, errors.ErrUnsupported) && strings.Contains(err.Error(), " to "+c.refused+",")
+			if (err == nil) != (c.refused == "") || err != nil && !isRefusal {
 				t.Errorf("the run ended with %v, want a refusal of %q", err, c.refused)
 			}
 		})

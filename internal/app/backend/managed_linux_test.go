@@ -4,9 +4,11 @@ package backend
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -17,8 +19,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	_ "github.com/jackc/pgx/v5/stdlib" // for the managed server's own statements
 
-	"github.com/holdfast-io/holdfast/adapter/virtual"
-	"github.com/holdfast-io/holdfast/internal/app/postgres"
+	"github.com/holdfast-io/holdfast/internal/app/database"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
@@ -76,25 +78,33 @@ var timerCases = map[string][][]step{
 	},
 }
 
-// runSessions runs each session on a connection that stays open to the end, and returns the results of the steps.
+// runSessions is [runSteps] for PostgreSQL.
 func runSessions(t *testing.T, config *pgconn.Config, sessions [][]step) [][]string {
-	ctx, results := context.Background(), make([][]string, len(sessions))
-	var conns []*pgconn.PgConn
-	for range sessions {
+	ctx := context.Background()
+	return runSteps(sessions, func() (func(string) string, func()) {
 		conn, err := pgconn.ConnectConfig(ctx, config)
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer conn.Close(ctx)
-		conns = append(conns, conn)
+		return func(sql string) string { return lastValue(conn.Exec(ctx, sql).ReadAll()) }, func() { conn.Close(ctx) }
+	})
+}
+
+// runSteps runs each session on a connection that stays open to the end, and returns the results of the steps.
+func runSteps(sessions [][]step, connect func() (query func(string) string, disconnect func())) [][]string {
+	var queries []func(string) string
+	for range sessions {
+		query, disconnect := connect()
+		defer disconnect()
+		queries = append(queries, query)
 	}
-	began := time.Now()
+	began, results := time.Now(), make([][]string, len(sessions))
 	var all sync.WaitGroup
 	for i, steps := range sessions {
 		all.Go(func() {
 			for _, s := range steps {
 				time.Sleep(time.Until(began.Add(time.Duration(s.at)*time.Second + time.Duration(i)*time.Millisecond)))
-				result := lastValue(conns[i].Exec(ctx, s.sql).ReadAll())
+				result := queries[i](s.sql)
 				end := time.Since(began).Round(time.Second)
 				results[i] = append(results[i], strings.TrimSpace(fmt.Sprint(end, " ", result)))
 			}
@@ -103,6 +113,8 @@ func runSessions(t *testing.T, config *pgconn.Config, sessions [][]step) [][]str
 	all.Wait()
 	return results
 }
+
+func sleepToEpoch() { time.Sleep(time.Until(trace.Epoch)) }
 
 func lastValue(results []*pgconn.Result, err error) string {
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok && refusal.Severity != "FATAL" {
@@ -129,37 +141,53 @@ func wantResults(t *testing.T, sessions [][]step, got [][]string) {
 }
 
 // managedNetwork returns a network with a server whose template has run a migration.
-func managedNetwork(t testing.TB, migration string) *Network {
-	installation, err := postgres.Find()
+func managedNetwork(t testing.TB, kind trace.Kind, migration string, settings ...string) *Network {
+	installation, err := database.Find(kind)
 	needs.Met(t, err)
-	t.Log("release", installation.Release)
+	t.Log(installation.Title(), installation.Release)
 	check := func(err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	library, err := virtual.PostgresLibrary()
+	template, remove, err := database.NewTemplate(installation, settings)
 	needs.Met(t, err)
-	template, remove, err := postgres.NewTemplate(installation, library)
-	check(err)
 	t.Cleanup(func() { check(remove()) })
-	check(template.Initialize(t.Context()))
+	_, err = template.Initialize(t.Context())
+	check(err)
 	migrator, err := template.NewServer(2)
 	check(err)
 	defer migrator.Close()
-	check(migrator.Reset(t.Context(), time.Unix(1, 0)))
-	check(migrator.Exec(t.Context(), migration))
-	template, err = migrator.Save(t.Context())
+	check(migrator.Reset(t.Context(), trace.Epoch))
+	execDirectly(t, kind, migrator, migration)
+	template, _, err = migrator.Save(t.Context())
 	check(err)
 	server, err := template.NewServer(1)
 	check(err)
-	n := NewNetwork(t.Context(), []Server{{Protocol: wire.Postgres, Address: "localhost:5432", Managed: true}}, nil)
+	address := "localhost:" + wire.Lookup(string(kind)).Port
+	n := NewNetwork(t.Context(), []Server{{Protocol: string(kind), Address: address, Managed: true}}, nil)
 	n.Manage(server)
 	t.Cleanup(func() {
 		n.Close()
 		check(server.Close())
 	})
 	return n
+}
+
+// execDirectly runs statements outside a simulation. They must not wait, and in MySQL they must report no rows.
+func execDirectly(t testing.TB, kind trace.Kind, server *database.Server, statements string) {
+	driver, source := "pgx", "user=postgres dbname=postgres port=5432 host="+filepath.Dir(server.Socket())
+	if kind == trace.MySQL {
+		driver, source = "mysql", wire.ManagedMySQLName+"@unix("+server.Socket()+")/?multiStatements=true"
+	}
+	db, err := sql.Open(driver, source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	if _, err := db.Exec(statements); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // tcpConn adds what pgconn uses when it closes a connection.
@@ -200,7 +228,7 @@ func tryManaged(t *testing.T, n *Network, url string, sessions [][]step) (result
 const anyLogin = "postgres://shop:wrong@db.internal:5432/orders"
 
 func TestManagedServer(t *testing.T) {
-	n := managedNetwork(t, schema+`; CREATE EXTENSION "uuid-ossp"; CREATE ROLE reader LOGIN;
+	n := managedNetwork(t, trace.Postgres, schema+`; CREATE EXTENSION "uuid-ossp"; CREATE ROLE reader LOGIN;
 		ALTER DATABASE postgres SET default_transaction_isolation = 'read uncommitted'`)
 	for name, sessions := range timerCases {
 		t.Run(name, func(t *testing.T) { wantResults(t, sessions, runManaged(t, n, anyLogin, sessions)) })

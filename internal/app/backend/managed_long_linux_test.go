@@ -3,7 +3,6 @@
 package backend
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"testing"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
@@ -34,27 +35,44 @@ func TestTimersOfARealServer(t *testing.T) {
 
 // BenchmarkReset measures a reset after a run that has written to one table, with the next login.
 func BenchmarkReset(b *testing.B) {
-	for _, tables := range []int{1, 150} {
-		b.Run(fmt.Sprint(tables, " tables"), func(b *testing.B) {
-			migration := schema
-			for i := range tables - 1 {
-				migration += fmt.Sprintf("; CREATE TABLE t%d (id serial PRIMARY KEY, name text UNIQUE, n int)", i)
-			}
-			server := managedNetwork(b, migration).managed.server
-			once := func() {
-				if err := server.Reset(context.Background(), time.Unix(2, 0)); err != nil {
-					b.Fatal(err)
-				}
-				if err := server.Exec(context.Background(), "UPDATE seats SET n = 1"); err != nil {
-					b.Fatal(err)
-				}
-			}
-			once()
-			began := usage.CPU()
-			for b.Loop() {
-				once()
-			}
-			b.ReportMetric((usage.CPU()-began).Seconds()*1000/float64(b.N), "cpu-ms/op")
-		})
+	for _, server := range append([]string{"PostgreSQL"}, storetest.MySQLServers...) {
+		for _, tables := range []int{1, 150} {
+			b.Run(fmt.Sprint(server, "/", tables, " tables"), func(b *testing.B) { benchmarkReset(b, server, tables) })
+		}
 	}
+}
+
+func benchmarkReset(b *testing.B, name string, tables int) {
+	// The server's reports of rows would confuse a plain client of MySQL, so the statement only marks the table.
+	kind, migration, write := trace.MySQL, "USE holdfast; "+mysqlSeats, "INSERT IGNORE holdfast.seats (id) VALUES (1)"
+	if name == "PostgreSQL" {
+		kind, migration, write = trace.Postgres, schema, "UPDATE seats SET n = 1"
+	} else {
+		b.Setenv("PATH", storetest.MySQLPath(b, name))
+	}
+	for i := range tables - 1 {
+		migration += fmt.Sprintf("; CREATE TABLE t%d (id serial PRIMARY KEY, name varchar(99) UNIQUE, n int)", i)
+	}
+	server := managedNetwork(b, kind, migration).managed.server
+	once := func() {
+		if err := server.Reset(b.Context(), trace.Epoch); err != nil {
+			b.Fatal(err)
+		}
+		execDirectly(b, kind, server, write)
+	}
+	once()
+	began := usage.CPU() + cpuOfLiveChildren()
+	for b.Loop() {
+		once()
+	}
+	b.ReportMetric((usage.CPU()+cpuOfLiveChildren()-began).Seconds()*1000/float64(b.N), "cpu-ms/op")
+}
+
+func cpuOfLiveChildren() (sum time.Duration) {
+	for _, pid := range child.PIDs() {
+		if stat, err := child.TaskOf(pid).Stat(); err == nil && stat.Parent == os.Getpid() {
+			sum += stat.CPU
+		}
+	}
+	return sum
 }

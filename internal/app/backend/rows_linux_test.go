@@ -102,32 +102,44 @@ func runStatements(t *testing.T, n *Network, faults []plan.Fault, statements ...
 		}
 		return nil
 	}
-	subject := runner.App{Worker: runner.Func(worker), Servers: n}
+	return runWorker(t, n, faults, len(statements), worker)
+}
+
+// runWorker returns the requests of a worker that sends a number of statements.
+func runWorker(t *testing.T, n *Network, faults []plan.Fault, sent int, w runner.Func) (*trace.Trace, []trace.Event) {
+	subject := runner.App{Worker: w, Servers: n}
 	p := plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}.WithFaults(faults...)
 	locks := facts.NewWatcher(facts.NewProfile(nil, nil))
 	result := subject.Run(p, runner.Setting{Context: t.Context(), Seed: 1, Locks: locks})
 	requests := slices.DeleteFunc(slices.Clone(result.Events), func(e trace.Event) bool { return !e.IsRequest() })
-	if problem := result.Unknown + result.Error; problem != "" || len(requests) != len(statements) {
-		t.Fatalf("got %d requests for %d statements: %s", len(requests), len(statements), problem)
+	if problem := result.Unknown + result.Error; problem != "" || len(requests) != sent {
+		t.Fatalf("got %d requests for %d statements: %s", len(requests), sent, problem)
 	}
 	return result, requests
 }
 
+func wantRows(t *testing.T, cases [][2]string, run func(statements []string) []trace.Event) {
+	var statements []string
+	for _, c := range cases {
+		statements = append(statements, c[0])
+	}
+	requests := run(statements)
+	for i, c := range cases {
+		e := &requests[i]
+		hasFailed := e.Got(trace.Failed) && !strings.HasSuffix(c[1], "rolled back")
+		if got := describeRows(e); got != c[1] || hasFailed {
+			t.Errorf("%s -> %s: got %q, want %q", c[0], e.ShownReply, got, c[1])
+		}
+	}
+}
+
 func TestReportedRows(t *testing.T) {
-	n := managedNetwork(t, schema+";"+wire.ReportRowsSQL)
+	n := managedNetwork(t, trace.Postgres, schema)
 	t.Run("kinds of tables", func(t *testing.T) {
-		var statements []string
-		for _, c := range rowCases {
-			statements = append(statements, c[0])
-		}
-		_, requests := runStatements(t, n, nil, statements...)
-		for i, c := range rowCases {
-			e := &requests[i]
-			hasFailed := e.Got(trace.Failed) && !strings.HasSuffix(c[1], "rolled back")
-			if got := describeRows(e); got != c[1] || hasFailed {
-				t.Errorf("%s -> %s: got %q, want %q", c[0], e.ShownReply, got, c[1])
-			}
-		}
+		wantRows(t, rowCases, func(statements []string) []trace.Event {
+			_, requests := runStatements(t, n, nil, statements...)
+			return requests
+		})
 	})
 	for _, kind := range []plan.Kind{plan.Crash, plan.LoseReply} {
 		t.Run(string(kind), func(t *testing.T) {

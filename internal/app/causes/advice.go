@@ -2,7 +2,9 @@ package causes
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -20,8 +22,18 @@ const (
 
 // FixFor returns the fix that fits the program of a failing run.
 func (d *Diagnosis) FixFor(f *facts.Facts) string {
-	return cmp.Or(d.Cause.FixIn[storeOf(f.Focused(), d.Culprit)], d.Cause.Fix)
+	fix := cmp.Or(d.Cause.FixIn[storeOf(f.Focused(), d.Culprit)], d.Cause.Fix)
+	if f.Any(func(e *trace.Event) bool { return jvmLine.MatchString(e.Line) }) {
+		return strings.TrimSpace(fix + " " + d.Cause.FixInSpring)
+	}
+	return fix
 }
+
+var jvmLine = regexp.MustCompile(`\.(java|kt):\d+$`)
+
+// commitsAfterMethod is the reason for two causes in Spring.
+const commitsAfterMethod = "In Spring, @Transactional begins before its method and commits after it: " +
+	"take the lock in another bean that calls that method."
 
 // storeOf returns the store of the last lock that was acquired up to the culprit, or else of any lock. Without a lock,
 // it returns the store of the culprit, of the checked data, or of any data. It returns "" if the run uses no store.

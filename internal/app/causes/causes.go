@@ -23,6 +23,8 @@ type Cause struct {
 	// FixIn replaces the fix for the programs that use a certain store. Fix names the means of a store only if the
 	// cause occurs in no other.
 	FixIn map[Store]string
+	// FixInSpring is added to the fix for a program on the JVM.
+	FixInSpring string
 	// Kind is the kind of a finding with this cause, if that differs from the ID.
 	Kind ID
 	// FormerKinds are the kinds that earlier releases may have given to such a finding.

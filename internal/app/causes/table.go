@@ -208,9 +208,10 @@ var table = []Cause{
 	},
 	{
 		ID: WorkOutlastsLease, Severity: checks.Bug,
-		Title: "the work takes longer than the lease",
-		Fix:   "Renew the lease while working, or make it longer than the work.",
-		FixIn: map[Store]string{Redis: "Renew the lease while working, or make the TTL longer than the work."},
+		Title:       "the work takes longer than the lease",
+		Fix:         "Renew the lease while working, or make it longer than the work.",
+		FixIn:       map[Store]string{Redis: "Renew the lease while working, or make the TTL longer than the work."},
+		FixInSpring: "With Redisson, a leaseTime turns off the watchdog: leave it out of lock or tryLock.",
 		rules: []rule{
 			when(always, lapse(facts.WorkTooLong)), refines(WorkOutlastsLease, writeUnderLaterLease),
 		},
@@ -232,8 +233,9 @@ var table = []Cause{
 	},
 	{
 		ID: "write-after-release", Severity: checks.Bug, NeedsOnlyDelay: true,
-		Title: "a write is completed after the lock was released",
-		Fix:   "Commit or await the write before releasing the lock.",
+		Title:       "a write is completed after the lock was released",
+		Fix:         "Commit or await the write before releasing the lock.",
+		FixInSpring: commitsAfterMethod,
 		rules: []rule{
 			when(broken, stored(writeAfterRelease)), when(unchecked, stored(commitAfterRelease)),
 			refines(Race, writeAfterRelease), refines(Race, overwriteAfterRelease),
@@ -273,9 +275,10 @@ var table = []Cause{
 	},
 	{
 		ID: "old-snapshot", Severity: checks.Bug,
-		Title: "a worker reads from a snapshot that is older than its lock",
-		Fix:   "Begin the transaction after acquiring the lock.",
-		rules: []rule{refines(Race, oldSnapshot)},
+		Title:       "a worker reads from a snapshot that is older than its lock",
+		Fix:         "Begin the transaction after acquiring the lock.",
+		FixInSpring: commitsAfterMethod,
+		rules:       []rule{refines(Race, oldSnapshot)},
 	},
 	{
 		ID: "rerun-after-release", Severity: checks.Bug,
@@ -285,6 +288,8 @@ var table = []Cause{
 			Redis: notRemembered +
 				"Keep the key until it expires, or check and record that in one atomic step with the work.",
 		},
+		FixInSpring: "In Spring, @Scheduled runs on every replica: record each run in a row with a unique key, " +
+			"or give ShedLock a lockAtLeastFor.",
 		rules: []rule{refines(Race, rerunAfterRelease)},
 	},
 	{
@@ -322,7 +327,8 @@ var table = []Cause{
 				"Or use SERIALIZABLE, and repeat a transaction that fails." + notInMemory,
 			Files: "Before the read, lock a file that all workers share, as flock does." + notInMemory,
 		},
-		rules: []rule{refines(Race, updateWithoutLock)},
+		FixInSpring: "In Java, synchronized and ReentrantLock keep out only the threads of one replica.",
+		rules:       []rule{refines(Race, updateWithoutLock)},
 	},
 	{
 		ID: "retry-meets-own-lock", Severity: checks.Bug,

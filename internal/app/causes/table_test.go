@@ -21,6 +21,9 @@ func TestWording(t *testing.T) {
 		for _, store := range slices.Sorted(maps.Keys(c.FixIn)) {
 			fmt.Fprintf(&text, "  fix in %s: %q\n", store, c.FixIn[store])
 		}
+		if c.FixInSpring != "" {
+			fmt.Fprintf(&text, "  and on the JVM: %q\n", c.FixInSpring)
+		}
 	}
 	golden.Check(t, "causes.txt", text.String())
 }

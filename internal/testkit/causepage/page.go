@@ -63,6 +63,9 @@ func Check(t *testing.T, root string, id causes.ID, example Example) {
 	if c.Fix != "" {
 		fmt.Fprintf(&page, "\n## Fix\n\n%s\n", c.Fix)
 	}
+	if c.FixInSpring != "" {
+		fmt.Fprintf(&page, "\n%s\n", c.FixInSpring)
+	}
 	if len(c.FixIn) > 0 {
 		page.WriteString("\n| With a lock or data in | the report advises |\n|---|---|\n")
 		for _, store := range slices.Sorted(maps.Keys(c.FixIn)) {

@@ -92,6 +92,10 @@ func family(r *rand.Rand, n int, bug string) []program.Spec {
 			members = append(members, s)
 		}
 	}
+	if last := members[len(members)-1]; last.NeedsDatabase() {
+		last.Database = program.MySQL
+		members = append(members, last)
+	}
 	return members
 }
 

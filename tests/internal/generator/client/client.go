@@ -27,6 +27,8 @@ type Servers struct {
 	// Dial connects to any other service.
 	Dial        func(ctx context.Context, network, address string) (net.Conn, error)
 	DatabaseURL string
+	// UsesMySQL is true if that server takes the place of PostgreSQL.
+	UsesMySQL bool
 }
 
 // With calls a function with a new host, and then closes the host's connections.
@@ -42,6 +44,7 @@ type host struct {
 	redis    net.Conn
 	replies  *bufio.Reader
 	database *pgconn.PgConn
+	mysql    *mysqlSession
 }
 
 func (*host) Sleep(d time.Duration) { time.Sleep(d) }
@@ -72,12 +75,18 @@ func (h *host) closeDatabase() {
 		_ = h.database.Close(context.Background()) // a fault may have closed it
 		h.database = nil
 	}
+	if h.mysql != nil {
+		h.mysql.close()
+		h.mysql = nil
+	}
 }
 
 func (h *host) Send(r program.Request) (reply string, err error) {
 	switch {
 	case r.IsCall:
 		return "", h.call(r.Vars.Value("$entry"))
+	case r.Statement != "" && h.UsesMySQL:
+		return h.executeInMySQL(r.Statement, r.Vars)
 	case r.Statement != "":
 		return h.execute(r.Statement, r.Vars)
 	case r.Commands != "":
@@ -129,6 +138,19 @@ func (h *host) execute(statement string, vars program.Vars) (reply string, err e
 		return string(result.Rows[0][0]), nil
 	}
 	return "", nil
+}
+
+func (h *host) executeInMySQL(statement string, vars program.Vars) (reply string, err error) {
+	ctx := context.Background()
+	if h.mysql == nil {
+		if h.mysql, err = connectMySQL(ctx); err != nil {
+			return "", err
+		}
+	}
+	if reply, err = h.mysql.execute(ctx, statement, vars); err != nil {
+		h.closeDatabase()
+	}
+	return reply, err
 }
 
 // pipeline sends commands in one write, and returns the last reply.

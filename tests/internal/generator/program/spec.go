@@ -15,7 +15,7 @@ import (
 type Spec struct {
 	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker   string
 	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work string
-	Effect, Invariant, Payload                                   string
+	Database, Effect, Invariant, Payload                         string
 }
 
 // Dimension is one way in which programs differ.
@@ -65,11 +65,15 @@ const (
 	Postgres = "postgres"
 )
 
+// MySQL is the value of the dimension "database" with which that server takes the place of PostgreSQL.
+const MySQL = "mysql"
+
 // Dimensions is sorted by name. docs/explanation/generated-programs.md describes the values.
 var Dimensions = []Dimension{
 	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
 	{"commit", []string{"multi", "lua"}, false, func(s *Spec) *string { return &s.Commit }},
 	{"data", []string{Redis, Postgres}, true, func(s *Spec) *string { return &s.Data }},
+	{"database", []string{Postgres, MySQL}, true, func(s *Spec) *string { return &s.Database }},
 	{"effect", []string{"entry", Call}, false, func(s *Spec) *string { return &s.Effect }},
 	{"form", []string{Function, Command, Procfile, Sleeper, Poller}, true, func(s *Spec) *string { return &s.Form }},
 	{"invariant", []string{Check, Serial, None}, false, func(s *Spec) *string { return &s.Invariant }},
@@ -182,6 +186,8 @@ func (s Spec) Conflict() string {
 		return "holdfast pauses a program that never ends for five minutes at most"
 	case s.Store == "marker" && (s.Work != "once" || s.Data != Redis):
 		return "a marker can only record in Redis that the work was done once"
+	case s.Database == MySQL && !s.NeedsDatabase():
+		return "the program uses no database"
 	case s.Effect == Call && s.Invariant == Check:
 		return "the check cannot read the journal of another service"
 	case s.Invariant == Serial && s.Marker != None && s.Accumulates():

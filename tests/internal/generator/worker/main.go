@@ -47,7 +47,7 @@ func run(args []string) error {
 	p := client.NewProcess(ctx, spec, worker)
 	servers := client.Servers{
 		DialRedis: dialRedis, Dial: new(net.Dialer).DialContext,
-		DatabaseURL: os.Getenv("DATABASE_URL") + "?sslmode=disable",
+		DatabaseURL: os.Getenv("DATABASE_URL") + "?sslmode=disable", UsesMySQL: spec.Database == program.MySQL,
 	}
 	address := net.JoinHostPort("127.0.0.1", os.Getenv("PORT"))
 	switch action {
