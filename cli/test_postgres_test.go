@@ -102,6 +102,14 @@ func asOrdinaryUser(t *testing.T, cmd *exec.Cmd, temp string) {
 
 func TestOwnPostgresLeavesNothing(t *testing.T) {
 	needPostgres(t)
+	// The worker waits for a query that does not end.
+	const endless = `psql -Xc "DO 'BEGIN LOOP END LOOP; END'"`
+	isBusy := func(v *testProcess, _ string) bool { return len(v.running("] DO")) > 0 }
+	checkLeavesNothing(t, []string{"--migrate", createCounter, "--", "sh", "-c", endless}, isBusy, checkPrivate)
+}
+
+// checkLeavesNothing interrupts a test, and kills one that an ordinary user runs. Both functions get its TMPDIR.
+func checkLeavesNothing(t *testing.T, args []string, isBusy func(*testProcess, string) bool, check func(*testing.T, string)) {
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
 		temp, err := os.MkdirTemp("/tmp", "") // the server's user must be able to enter it
 		if err != nil || os.Chmod(temp, 0o777) != nil {
@@ -109,7 +117,7 @@ func TestOwnPostgresLeavesNothing(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = os.RemoveAll(temp) })
 		if signal == syscall.SIGINT {
-			put(t, temp+"/holdfast-abandoned/postgres.lock", "")
+			put(t, temp+"/holdfast-abandoned/database.lock", "")
 		}
 		adapt := func(cmd *exec.Cmd) {
 			cmd.Env = append(cmd.Env, "TMPDIR="+temp)
@@ -117,12 +125,10 @@ func TestOwnPostgresLeavesNothing(t *testing.T) {
 				asOrdinaryUser(t, cmd, temp)
 			}
 		}
-		// The worker waits for a query that does not end.
-		const endless = `psql -Xc "DO 'BEGIN LOOP END LOOP; END'"`
-		v := startWith(t, temp, adapt, "test", "--out", "", "--migrate", createCounter, "--", "sh", "-c", endless)
+		v := startWith(t, temp, adapt, append([]string{"test", "--out", ""}, args...)...)
 		v.timeout *= 12
-		v.await("a busy session", func() bool { return len(v.running("] DO")) > 0 })
-		checkPrivate(t, temp)
+		v.await("a busy session", func() bool { return isBusy(v, temp) })
+		check(t, temp)
 		v.signal(signal)
 		v.exit()
 		v.checkNoLeftovers(nil, false)

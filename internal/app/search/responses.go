@@ -84,8 +84,10 @@ func (c *calibration) noteServerError() (r result, _ error) {
 	}
 	for _, o := range c.together {
 		if i := o.Find(isServerError); i >= 0 {
-			worker := o.Events[i].Worker
-			r.omit(ServerError, describeResponses(o.Trace, worker), describeException(o.Trace), c.Replay(&o.plan))
+			untilError := *o.Trace // a request command may go on after the error
+			untilError.Events = o.Events[:i+1]
+			responses := describeResponses(&untilError, o.Events[i].Worker)
+			r.omit(ServerError, responses, describeException(o.Trace), c.Replay(&o.plan))
 			break
 		}
 	}

@@ -21,5 +21,10 @@
       <artifactId>redisson</artifactId>
       <version>3.13.6</version>
     </dependency>
+    <dependency>
+      <groupId>mysql</groupId>
+      <artifactId>mysql-connector-java</artifactId>
+      <version>5.1.49</version>
+    </dependency>
   </dependencies>
 </project>

@@ -1,0 +1,19 @@
+# One customer orders a voucher twice. A thread takes the orders from a stream, and stores each under a Redisson lock.
+name: hm-dianping
+test:
+  command: [sh, -c, "exec java -jar target/*.jar"]
+  workers: 2
+  environment: {PORT: "8081"}
+  mysql: true
+  mysql-setting: [sql_mode=NO_ENGINE_SUBSTITUTION]
+  migrate: >-
+    mysql hmdp < src/main/resources/db/hmdp.sql &&
+    mysql hmdp -e 'INSERT INTO tb_seckill_voucher (voucher_id, stock) VALUES (1, 5)'
+  setup: >-
+    redis-cli -u "$REDIS_URL" mset seckill:stock:1 5 login:code:13686869696 123456 &&
+    redis-cli -u "$REDIS_URL" xgroup create stream.orders g1 0 mkstream
+  prepare: >-
+    curl -s --json '{"phone": "13686869696", "code": "123456"}' localhost:$PORT/user/login |
+    jq -r '"authorization: " + .data' > "$HOLDFAST_DIR/login"
+  request: curl -s -X POST -H "@$HOLDFAST_DIR/login" localhost:$PORT/voucher-order/seckill/1
+  check: test "$(mysql -Ne 'SELECT count(*) FROM tb_voucher_order')" -le 1
