@@ -57,10 +57,15 @@ func (w *lockDemand) shutOut(bound int64) []Found {
 
 func (w *lockDemand) shutOutViolation(row *refusalRun, bound int64) Found {
 	f, first, last := w.facts, row.first, row.last
+	state := "nobody held it and no node had its key"
+	if f.HasUnreadKeys() {
+		state = "nobody held it"
+	}
 	return Found{Kind: ShutOut, Ops: []int{first.a.InvokeIndex, last.a.InvokeIndex}, Roles: Roles{RoleVictim: first.a.InvokeIndex},
 		suspects: f.Active(0, first.From), late: f.refusedFor(first, last, bound),
-		Summary: fmt.Sprintf("%s asked for %s %d times from %s to %s while nobody held it and no node had its key, and was refused each time, although every fault had been healed and others were granted it (bound %s).",
-			first.a.Client, f.TheLock(w.lock), row.n, f.At(first.From), f.At(last.To), f.At(bound))}
+		Summary: fmt.Sprintf("%s asked for %s %d times from %s to %s while %s, and was refused each time, "+
+			"although every fault had been healed and others were granted it (bound %s).",
+			first.a.Client, f.TheLock(w.lock), row.n, f.At(first.From), f.At(last.To), state, f.At(bound))}
 }
 
 // servedOther reports whether another client was granted the lock during a run of refusals. If

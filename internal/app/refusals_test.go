@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
@@ -30,9 +31,33 @@ func dialing(address string, a *runner.App) *runner.App {
 	return a
 }
 
+// reconnecting returns a program whose workers begin a little late, and try an address every second meanwhile and later.
+func reconnecting(address string, a *runner.App) *runner.App {
+	worker := a.Worker.(runner.Func)
+	a.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
+		done := make(chan error)
+		go func() {
+			time.Sleep(1500 * time.Millisecond)
+			err := worker(ctx, e)
+			time.Sleep(2 * time.Second)
+			done <- err
+		}()
+		for {
+			_, _ = e.Dial(ctx, "tcp", address)
+			select {
+			case err := <-done:
+				return err
+			case <-time.After(time.Second):
+			}
+		}
+	})
+	return a
+}
+
 func TestConnectionToAnUnnamedServer(t *testing.T) {
 	race.Never(t, sameCode)
 	const metrics, database = "127.0.0.1:4317", "127.0.0.1:5432"
+	const broker, documents = "127.0.0.1:5672", "127.0.0.1:27017"
 	const release = `if redis.call("get", KEYS[1]) == ARGV[1] then redis.call("del", KEYS[1]) end return 0`
 	absent := filepath.Join(t.TempDir(), "agent.sock")
 	// Its data is on the server, so it has nothing to do.
@@ -45,7 +70,7 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 		return e.Redis.Eval(ctx, release, []string{"lock"}, e.Worker).Err()
 	})}
 	// The server would have known that the job has run.
-	forgetful := &runner.App{Check: runner.Func(func(ctx context.Context, e runner.Env) error {
+	forgetful := runner.App{Check: runner.Func(func(ctx context.Context, e runner.Env) error {
 		if n := e.Redis.LLen(ctx, "sent").Val(); n > 1 {
 			return fmt.Errorf("sent %d times", n)
 		}
@@ -56,6 +81,21 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 			return nil
 		}
 		e.Redis.RPush(ctx, "sent", "report")
+		return e.Redis.Eval(ctx, release, []string{"lock"}, e.Worker).Err()
+	})
+	// It marks the job as sent, although its message to the broker is lost.
+	publisher := runner.App{Check: runner.Func(func(ctx context.Context, e runner.Env) error {
+		if n := e.Redis.SCard(ctx, "sent").Val(); n > 1 {
+			return fmt.Errorf("sent %d reports", n)
+		}
+		return nil
+	})}
+	publisher.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
+		if !e.Redis.SetNX(ctx, "lock", e.Worker, ttl).Val() {
+			return nil
+		}
+		_, _ = e.Dial(ctx, "tcp", broker)
+		e.Redis.SAdd(ctx, "sent", "report")
 		return e.Redis.Eval(ctx, release, []string{"lock"}, e.Worker).Err()
 	})
 	needy := &runner.App{Worker: runner.Func(func(ctx context.Context, e runner.Env) error {
@@ -73,7 +113,15 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 		{"its lock is there", metrics, shop{noLock: true}.dialing(metrics), judge.ExitUnknown, search.UnnamedServer},
 		{"no lock is on an absent socket", absent, shop{noLock: true}.dialing(absent), judge.ExitViolation, ""},
 		{"its data is there", metrics, idle, judge.ExitUnknown, search.UnnamedServer},
-		{"its memory is there", metrics, dialing(metrics, forgetful), judge.ExitUnknown, search.UnnamedServer},
+		{"its memory is there", metrics, dialing(metrics, new(forgetful)), judge.ExitUnknown, search.UnnamedServer},
+		{"a client reconnects beside a bug", broker, reconnecting(broker, new(forgetful)), judge.ExitViolation, ""},
+		{"a client reconnects beside a correct program", broker, reconnecting(broker, shop{}.app()), judge.ExitExpected, ""},
+		{"a client reconnects without a lock", broker, reconnecting(broker, shop{noLock: true}.app()),
+			judge.ExitUnknown, search.UnnamedServer},
+		{"a client of a store reconnects", documents, reconnecting(documents, new(forgetful)),
+			judge.ExitUnknown, search.UnnamedServer},
+		{"the holder also needs the broker", broker, reconnecting(broker, &publisher),
+			judge.ExitUnknown, search.UnnamedServer},
 		{"the program fails without it", metrics, needy, judge.ExitUnknown, search.UnnamedServer},
 		{"a database must be named", database, shop{}.dialing(database), judge.ExitUnknown, search.InconclusiveRun},
 	} {

@@ -39,7 +39,8 @@ func (c *Client) tolerate(address string) bool {
 	isSame := func(old trace.Refusal) bool { return old.Worker == c.Worker && old.Address == refusal.Address }
 	switch i := slices.IndexFunc(r.Refusals, isSame); {
 	case i >= 0:
-		r.Refusals[i].Last, r.Refusals[i].Absent = refusal.Last, r.Refusals[i].Absent && refusal.Absent
+		r.Refusals[i].Repeat(refusal.Last, r.Events)
+		r.Refusals[i].Absent = r.Refusals[i].Absent && refusal.Absent
 	case len(r.Refusals) == maxRefusals:
 		return false
 	default:

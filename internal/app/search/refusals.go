@@ -2,12 +2,14 @@ package search
 
 import (
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // A worker's connection to a server that the user has not named is refused, and the run goes on. Most such
@@ -27,7 +29,8 @@ func firstRefusal(t *trace.Trace, keep func(trace.Refusal) bool) (_ trace.Refusa
 // isUnderLock reports whether a connection may be a part of the work that a lock protects.
 func isUnderLock(f *facts.Facts, r trace.Refusal) bool {
 	return f.AnyHold(func(h *facts.Hold) bool {
-		return (h.Worker == r.Worker || f.Shared) && h.From <= r.Last && r.First <= h.To
+		isDuring := func(at time.Duration) bool { return h.From <= at && at <= h.To }
+		return (h.Worker == r.Worker || f.Shared) && slices.ContainsFunc(r.Attempts(), isDuring)
 	})
 }
 
@@ -86,19 +89,23 @@ func isSideConnection(runs []*facts.Facts, address string) bool {
 //	acquire  write    refused  release    beside the work
 //	refused  acquire  write    release    beside the work
 func mayBeWork(f *facts.Facts, r trace.Refusal) bool {
+	return slices.ContainsFunc(r.Attempts(), func(at time.Duration) bool { return mayBeWorkAt(f, r.Worker, at) })
+}
+
+func mayBeWorkAt(f *facts.Facts, worker int, at time.Duration) bool {
 	var latest *facts.Hold
 	for _, h := range f.Holds {
-		if h.Worker == r.Worker && f.Events[h.Acquire].At < r.First {
+		if h.Worker == worker && f.Events[h.Acquire].At < at {
 			latest = h
 		}
 	}
 	if latest == nil {
 		return false
 	}
-	isIdleHolder := r.First <= latest.To
+	isIdleHolder := at <= latest.To
 	for i, until := latest.Acquire, f.NextAcquire(latest); i < len(f.Events) && f.Events[i].At < until; i++ {
-		if e := &f.Events[i]; e.Worker == r.Worker && e.Checked && f.IsWork(i) {
-			if e.At >= r.First {
+		if e := &f.Events[i]; e.Worker == worker && e.Checked && f.IsWork(i) {
+			if e.At >= at {
 				return true
 			}
 			isIdleHolder = false
@@ -117,12 +124,25 @@ func lacksGuard(o *outcome) bool {
 	return !o.facts.TakesLock() || causes.Lookup(o.cause()).IsVague || slices.Contains(missingGuards, o.cause())
 }
 
+// isInBackground reports whether a client keeps reconnecting to a broker or a registry, whatever the holders of a lock
+// do. A store may have their record of the work, and its client may wait for such a connection instead of dialing.
+func isInBackground(f *facts.Facts, r trace.Refusal) bool {
+	if !f.TakesLock() || r.Last == r.First || wire.IsUnsupportedStore(r.Protocol) {
+		return false
+	}
+	latest := slices.Max(r.Attempts())
+	return !f.AnyHold(func(h *facts.Hold) bool { return h.Worker == r.Worker && h.From <= latest })
+}
+
 // excuseByRefusal ends the search without a verdict if a refused connection may be the cause of a failure.
 func (c *confirmer) excuseByRefusal(f *finding.Finding, o *outcome) error {
 	if f == nil || !c.found.counts(f) {
 		return nil
 	}
-	r, ok := firstRefusal(o.Trace, func(r trace.Refusal) bool { return lacksGuard(o) || isUnderLock(o.facts, r) })
+	mayBeCause := func(r trace.Refusal) bool {
+		return isUnderLock(o.facts, r) || lacksGuard(o) && !isInBackground(o.facts, r)
+	}
+	r, ok := firstRefusal(o.Trace, mayBeCause)
 	if !ok {
 		return nil
 	}

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
@@ -167,7 +169,7 @@ func (p *Program) originalFor(c *runner.Client, begin time.Time) *original {
 		}
 	}
 	if o.obstacle != "" && c.Worker > 0 {
-		c.Slow("each run repeats the program's startup, because " + o.obstacle)
+		c.Slow("each run repeats the program's startup, because " + o.obstacle + adviseOnTempFile(o.obstacle))
 	}
 	if o.Original == nil || o.Obstacle != "" || !o.isWorthCopying(c) {
 		return nil
@@ -228,4 +230,12 @@ func (p *Program) startOriginal(o *original, worker int, s *runner.Setting, stop
 		o.obstacle, o.Original = o.Obstacle, nil
 	}
 	return err
+}
+
+// adviseOnTempFile returns the remedy for an obstacle in the directory that the workers of a command share, or "".
+func adviseOnTempFile(obstacle string) string {
+	if !strings.Contains(obstacle, ": "+os.TempDir()+"/") || strings.Contains(obstacle, "/holdfast-") {
+		return ""
+	}
+	return ". Name the program in a Procfile, so that each replica has a temporary directory of its own"
 }

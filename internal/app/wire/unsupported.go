@@ -33,6 +33,11 @@ var unsupported = []struct {
 	{"gRPC", []string{"grpc", "grpcs"}, []string{"4317", "7233", "9848", "50051"}},
 }
 
+// IsUnsupportedStore reports whether such a protocol, by its name, is that of a server which may have a program's data.
+func IsUnsupportedStore(title string) bool {
+	return slices.Contains([]string{"MongoDB", "Cassandra", "SQL Server", "Oracle Database", "Memcached", "ZooKeeper"}, title)
+}
+
 // UnsupportedScheme returns the name of the protocol of some URLs if holdfast does not support it, and otherwise "".
 func UnsupportedScheme(scheme string) string {
 	scheme, _, _ = strings.Cut(scheme, "+")

@@ -227,7 +227,7 @@ func (r *reader) wait(s step, length string) error {
 func (r *reader) refuse(s step, address string) {
 	isSame := func(old trace.Refusal) bool { return old.Worker == s.worker && old.Address == address }
 	if i := slices.IndexFunc(r.Refusals, isSame); i >= 0 {
-		r.Refusals[i].Last = s.at
+		r.Refusals[i].Repeat(s.at, r.Events)
 	} else {
 		r.Refusals = append(r.Refusals, trace.Refusal{
 			Worker: s.worker, Address: address, First: s.at, Last: s.at, Protocol: wire.UnsupportedAt(address),
