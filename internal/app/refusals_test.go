@@ -57,7 +57,7 @@ func reconnecting(address string, a *runner.App) *runner.App {
 func TestConnectionToAnUnnamedServer(t *testing.T) {
 	race.Never(t, sameCode)
 	const metrics, database = "127.0.0.1:4317", "127.0.0.1:5432"
-	const broker, documents = "127.0.0.1:5672", "127.0.0.1:27017"
+	const broker, documents, agent = "127.0.0.1:5672", "127.0.0.1:27017", "127.0.0.1:8126"
 	const release = `if redis.call("get", KEYS[1]) == ARGV[1] then redis.call("del", KEYS[1]) end return 0`
 	absent := filepath.Join(t.TempDir(), "agent.sock")
 	// Its data is on the server, so it has nothing to do.
@@ -84,20 +84,23 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 		return e.Redis.Eval(ctx, release, []string{"lock"}, e.Worker).Err()
 	})
 	// It marks the job as sent, although its message to the broker is lost.
-	publisher := runner.App{Check: runner.Func(func(ctx context.Context, e runner.Env) error {
-		if n := e.Redis.SCard(ctx, "sent").Val(); n > 1 {
-			return fmt.Errorf("sent %d reports", n)
-		}
-		return nil
-	})}
-	publisher.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
-		if !e.Redis.SetNX(ctx, "lock", e.Worker, ttl).Val() {
+	publisher := func(address string) *runner.App {
+		check := func(ctx context.Context, e runner.Env) error {
+			if n := e.Redis.SCard(ctx, "sent").Val(); n > 1 {
+				return fmt.Errorf("sent %d reports", n)
+			}
 			return nil
 		}
-		_, _ = e.Dial(ctx, "tcp", broker)
-		e.Redis.SAdd(ctx, "sent", "report")
-		return e.Redis.Eval(ctx, release, []string{"lock"}, e.Worker).Err()
-	})
+		worker := func(ctx context.Context, e runner.Env) error {
+			if !e.Redis.SetNX(ctx, "lock", e.Worker, ttl).Val() {
+				return nil
+			}
+			_, _ = e.Dial(ctx, "tcp", address)
+			e.Redis.SAdd(ctx, "sent", "report")
+			return e.Redis.Eval(ctx, release, []string{"lock"}, e.Worker).Err()
+		}
+		return reconnecting(address, &runner.App{Check: runner.Func(check), Worker: runner.Func(worker)})
+	}
 	needy := &runner.App{Worker: runner.Func(func(ctx context.Context, e runner.Env) error {
 		_, err := e.Dial(ctx, "tcp", metrics)
 		return err
@@ -120,8 +123,8 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 			judge.ExitUnknown, search.UnnamedServer},
 		{"a client of a store reconnects", documents, reconnecting(documents, new(forgetful)),
 			judge.ExitUnknown, search.UnnamedServer},
-		{"the holder also needs the broker", broker, reconnecting(broker, &publisher),
-			judge.ExitUnknown, search.UnnamedServer},
+		{"the holder also needs the broker", broker, publisher(broker), judge.ExitUnknown, search.UnnamedServer},
+		{"the holder also tries an agent", agent, publisher(agent), judge.ExitExpected, ""},
 		{"the program fails without it", metrics, needy, judge.ExitUnknown, search.UnnamedServer},
 		{"a database must be named", database, shop{}.dialing(database), judge.ExitUnknown, search.InconclusiveRun},
 	} {

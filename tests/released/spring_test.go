@@ -39,8 +39,9 @@ func TestFlashSale(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustRun(t, dir, nil, "mvn", "-q", "-B", "package")
-	sale := []string{"--serial", "--request", "curl -s -X POST localhost:$PORT/coupons/1"}
-	job := []string{"--once", `restocked for \S+`, "--for", "90s"}
+	sale := []string{"--workers", "2", "--serial", "--request", "curl -s -X POST localhost:$PORT/coupons/1",
+		"--", "java", "-jar", "target/app.jar"}
+	job := []string{"--procfile", "Procfile", "--check", "./deliveries.sh", "--for", "90s"}
 	for _, server := range storetest.MySQLServers {
 		for _, bug := range []struct {
 			broken, fixed, cause, line, advice string
@@ -48,19 +49,18 @@ func TestFlashSale(t *testing.T) {
 		}{
 			{"lock-in-transaction", "lock-around-transaction", "write-after-release", "Shop.java", "@Transactional", sale},
 			{"synchronized", "row-lock", "no-common-lock", "Shop.java", "synchronized", sale},
-			{"lease-time", "watchdog", "work-outlasts-lease", "LeaseTime.java", "leaseTime", sale},
+			{"lease-time", "watchdog", "work-outlasts-lease", "Shop.java", "leaseTime", sale},
 			{"locked-job", "recorded-job", "rerun-after-release", "LockedJob.java", "@Scheduled", job},
 		} {
-			args := func(profile string) []string {
-				return slices.Concat([]string{"--mysql", "--migrate", "mysql < schema.sql", "--workers", "2"}, bug.flags,
-					[]string{"--", "java", "-jar", "target/app.jar", "--spring.profiles.active=" + profile})
-			}
+			args := append([]string{"--mysql", "--migrate", "mysql < schema.sql"}, bug.flags...)
 			t.Run(server+"/"+bug.broken, func(t *testing.T) {
-				searchSpring(t, program, dir, server, args(bug.broken), judge.ExitViolation,
-					"/"+bug.cause+".md", bug.line+":", bug.advice)
+				t.Setenv("SPRING_PROFILES_ACTIVE", bug.broken)
+				searchSpring(t, program, dir, server, args, judge.ExitViolation,
+					"/"+bug.cause+".md", "at "+bug.line+":", bug.advice)
 			})
 			t.Run(server+"/"+bug.fixed, func(t *testing.T) {
-				searchSpring(t, program, dir, server, args(bug.fixed), judge.ExitExpected)
+				t.Setenv("SPRING_PROFILES_ACTIVE", bug.fixed)
+				searchSpring(t, program, dir, server, args, judge.ExitExpected)
 			})
 		}
 	}

@@ -63,7 +63,9 @@ func (c *calibration) weighRefusals() (result, error) {
 	case c.profile.Needed > 0, len(c.alone.Matches) > 0: // the check demands the work, or --once has seen it
 		return result{}, nil
 	default:
-		matters = func(f *facts.Facts, r trace.Refusal) bool { return !f.Shared && !isSideConnection(all, r.Address) }
+		matters = func(f *facts.Facts, r trace.Refusal) bool {
+			return !f.Shared && (isRetriedForWork(f, r) || !isSideConnection(all, r.Address))
+		}
 	}
 	for _, f := range all {
 		if r, ok := firstRefusal(f.Trace, func(r trace.Refusal) bool { return matters(f, r) }); ok {
@@ -73,10 +75,16 @@ func (c *calibration) weighRefusals() (result, error) {
 	return result{}, nil
 }
 
+// isRetriedForWork reports whether a holder tries a broker or a store again, although its client has already failed.
+func isRetriedForWork(f *facts.Facts, r trace.Refusal) bool {
+	isWork := func(at time.Duration) bool { return mayBeWork(f, r.Worker, at) }
+	return r.Protocol != "" && slices.ContainsFunc(r.Prompted, isWork)
+}
+
 // isSideConnection reports whether any of the calm runs shows that an address has no part in the checked work.
 func isSideConnection(runs []*facts.Facts, address string) bool {
 	return slices.ContainsFunc(runs, func(f *facts.Facts) bool {
-		isBesideWork := func(r trace.Refusal) bool { return r.Address == address && !mayBeWork(f, r) }
+		isBesideWork := func(r trace.Refusal) bool { return r.Address == address && !mayBeWork(f, r.Worker, r.First) }
 		return !f.Shared && slices.ContainsFunc(f.Refusals, isBesideWork)
 	})
 }
@@ -88,11 +96,7 @@ func isSideConnection(runs []*facts.Facts, address string) bool {
 //	acquire  refused           release    may be the work
 //	acquire  write    refused  release    beside the work
 //	refused  acquire  write    release    beside the work
-func mayBeWork(f *facts.Facts, r trace.Refusal) bool {
-	return slices.ContainsFunc(r.Attempts(), func(at time.Duration) bool { return mayBeWorkAt(f, r.Worker, at) })
-}
-
-func mayBeWorkAt(f *facts.Facts, worker int, at time.Duration) bool {
+func mayBeWork(f *facts.Facts, worker int, at time.Duration) bool {
 	var latest *facts.Hold
 	for _, h := range f.Holds {
 		if h.Worker == worker && f.Events[h.Acquire].At < at {

@@ -5,6 +5,7 @@ test:
   command: [sh, -c, "exec java -Xbootclasspath/a:jaxb-api.jar -jar target/*.jar"]
   workers: 2
   environment: {PORT: "8081"}
+  server: redis-server # for PFADD
   mysql: true
   mysql-setting: [sql_mode=NO_ENGINE_SUBSTITUTION]
   # The dump lacks a column that the code uses.

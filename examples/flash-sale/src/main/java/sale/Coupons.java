@@ -20,8 +20,8 @@ interface Coupons {
     @Insert("INSERT INTO purchase (coupon_id) VALUES (#{id})")
     void addPurchase(long id);
 
-    @Update("UPDATE coupon SET stock = stock + 100")
-    void addStock();
+    @Insert("INSERT INTO delivery (due) VALUES (#{due})")
+    void orderDelivery(LocalDateTime due);
 
     /** Returns 0 if that restock is already recorded. */
     @Insert("INSERT IGNORE INTO restock VALUES (#{due})")

@@ -28,8 +28,7 @@ class LockedJob {
             return;
         }
         try {
-            coupons.addStock();
-            System.out.println("restocked for " + due);
+            coupons.orderDelivery(due);
         } finally {
             lock.unlock();
         }

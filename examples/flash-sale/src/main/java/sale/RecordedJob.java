@@ -22,17 +22,10 @@ class RecordedJob {
     @Scheduled(cron = "0 * * * * *")
     public void restock() {
         LocalDateTime due = LocalDateTime.now().truncatedTo(ChronoUnit.MINUTES);
-        boolean isFirst = transaction.execute(status -> addStockOnce(due));
-        if (isFirst) {
-            System.out.println("restocked for " + due);
-        }
-    }
-
-    private boolean addStockOnce(LocalDateTime due) {
-        if (coupons.recordRestock(due) == 0) {
-            return false;
-        }
-        coupons.addStock();
-        return true;
+        transaction.executeWithoutResult(status -> {
+            if (coupons.recordRestock(due) > 0) {
+                coupons.orderDelivery(due);
+            }
+        });
     }
 }

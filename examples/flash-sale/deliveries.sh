@@ -1,0 +1,3 @@
+#!/bin/sh
+# No delivery is ordered twice.
+test "$(mysql -Ne 'SELECT count(*) - count(DISTINCT due) FROM delivery')" = 0
