@@ -155,9 +155,12 @@ func forkExec(path string, args []string, dir string, env []string, inherited []
 }
 
 // jvmOptions turn off the counters for jstat, a memory-mapped file that copies would share, and the
-// timers that wake an idle JVM five times a second. Not every JDK has all of them.
+// timers that wake an idle JVM five times a second.
 const jvmOptions = "-XX:-UsePerfData -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions " +
-	"-XX:AsyncDeflationInterval=0 -XX:GuaranteedSafepointInterval=0"
+	"-XX:GuaranteedSafepointInterval=0"
+
+// newerJVMOptions are unknown to old JDKs. Java 8 ignores them only in the variable that it reads after jvmOptions.
+const newerJVMOptions = "-XX:AsyncDeflationInterval=0"
 
 // environment returns this process's environment, plus the program's variables and those that enable
 // virtual time.
@@ -174,6 +177,7 @@ func (p *Program) environment(files preloadFiles) []string {
 	}
 	add("NODE_OPTIONS", `--require "`+strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(files.script)+`"`) // node supports no other escapes
 	add("JAVA_TOOL_OPTIONS", jvmOptions)
+	add("_JAVA_OPTIONS", newerJVMOptions)
 	if p.Application == nil { // no thread may wait for a stopped compiler, and this overrides -Xbatch
 		add("_JAVA_OPTIONS", "-XX:+BackgroundCompilation")
 	}

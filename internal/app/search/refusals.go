@@ -63,9 +63,11 @@ func (c *calibration) weighRefusals() (result, error) {
 	case c.profile.Needed > 0, len(c.alone.Matches) > 0: // the check demands the work, or --once has seen it
 		return result{}, nil
 	default:
-		matters = func(f *facts.Facts, r trace.Refusal) bool {
-			return !f.Shared && (isRetriedForWork(f, r) || !isSideConnection(all, r.Address))
+		alone := facts.Examine(c.alone.Trace, c.profile)
+		if r, ok := firstRefusal(alone.Trace, func(r trace.Refusal) bool { return isRetriedForWork(alone, r) }); ok {
+			return result{doubt: c.becauseRefused(what, r)}, errStop // that refusal would also excuse every failure
 		}
+		matters = func(f *facts.Facts, r trace.Refusal) bool { return !f.Shared && !isSideConnection(all, r.Address) }
 	}
 	for _, f := range all {
 		if r, ok := firstRefusal(f.Trace, func(r trace.Refusal) bool { return matters(f, r) }); ok {

@@ -50,7 +50,8 @@ const jvmOptions = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-
 
 // isRuntimeNotice reports whether the JVM has printed a line because of the options set here.
 func isRuntimeNotice(line string) bool {
-	return strings.HasPrefix(line, "Picked up JAVA_TOOL_OPTIONS") || strings.Contains(line, "VM warning: Options -Xverify:none and -noverify")
+	isAboutOptions := strings.HasPrefix(line, "Picked up ") && strings.Contains(line, "_OPTIONS")
+	return isAboutOptions || strings.Contains(line, "VM warning: Options -Xverify:none and -noverify")
 }
 
 // environment returns the variables that load the hooks. Those of node and the JVM are slow,
