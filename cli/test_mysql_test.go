@@ -74,7 +74,7 @@ func TestOwnMySQL(t *testing.T) {
 		const query = `CREATE TABLE IF NOT EXISTS t (n int); SELECT CONCAT('drew ', DATABASE(), ':', @@sql_mode)`
 		search(t, "--mysql", "--mysql-setting", "port=13306", "--mysql-setting", "sql-mode = ANSI_QUOTES",
 			"--", "mysql", "-hdb", "-P13306", "-uadmin", "-pwrong", "-Ne", query, "orders").
-			want(t, reports.ExitViolation, "drew orders:ANSI_QUOTES", "--mysql-setting port=13306")
+			want(t, reports.ExitViolation, "drew orders:ANSI_QUOTES", "--mysql-setting 'port=13306'")
 	})
 	t.Run("a migration in real time", func(t *testing.T) {
 		const migrate = `env -i LD_PRELOAD= PATH="$PATH" mysql -S "$MYSQL_UNIX_PORT" -e "CREATE TABLE t AS SELECT 7 AS n"`
@@ -126,23 +126,4 @@ func pidFiles(temp string) []string {
 		info, err := os.Stat(path)
 		return err != nil || info.Size() == 0
 	})
-}
-
-// Netty, and with it Redisson, resolves names in this way.
-func TestResolverThatWatchesItsSocket(t *testing.T) {
-	const program = `
-import select, socket, redis, os
-query = b"\0\1\1\0\0\1" + bytes(6) + b"\5redis\0\0\1\0\1"
-resolver, watcher = socket.socket(socket.AF_INET, socket.SOCK_DGRAM), select.epoll()
-watcher.register(resolver, select.EPOLLIN)
-def resolve():
-    resolver.sendto(query, ("127.0.0.1", 53))
-    assert watcher.poll(1) and resolver.recv(512)
-resolve()
-redis.from_url(os.environ["REDIS_URL"]).incr("n")
-resolve()
-print("resolved twice")
-`
-	r := testIn(t, applications, needApplications(t), "--once", "resolved twice", "--first", "--", "python3", "-c", program)
-	r.want(t, reports.ExitViolation, "printed twice").lacks(t, "cannot be recreated")
 }

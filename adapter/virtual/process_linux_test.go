@@ -86,6 +86,19 @@ except socket.gaierror as e:
 	}
 }
 
+// Java 8 and 11 find their clock in this way.
+func TestTheClockOfLibrtIsVirtual(t *testing.T) {
+	const script = `
+import ctypes, time
+now = (ctypes.c_long * 2)()
+ctypes.CDLL("librt.so.1").clock_gettime(time.CLOCK_REALTIME, now)
+print(now[0] == int(time.time()), flush=True)
+`
+	if h := runProgram(t, Program{Args: []string{"python3", "-c", script}}); strings.Join(h.lines, "") != "True" {
+		t.Errorf("%+v", h)
+	}
+}
+
 // built compiles a C program in testdata and returns its command line.
 func built(t *testing.T, name string) []string {
 	t.Helper()

@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/internal/system/globalrand"
@@ -286,7 +287,8 @@ func (r *run) finishRealServers(err error) error {
 	}
 	switch {
 	case errors.Is(failed, errors.ErrUnsupported): // whatever else went wrong may follow from it
-		if command, ok := r.failedCommand.(RealTimer); ok && !r.setting.Cloned && command.UseRealTime() {
+		_, isOfProtocol := errors.AsType[wire.Unsupported](failed)
+		if command, ok := r.failedCommand.(RealTimer); ok && isOfProtocol && !r.setting.Cloned && command.UseRealTime() {
 			r.restart.Store(true)
 		}
 		r.Unknown = r.app.redact(failed.Error())

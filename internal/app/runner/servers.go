@@ -103,7 +103,23 @@ func (s *realRedis) dial(ctx context.Context, client, address string) (conn net.
 	if server = s.serverAt(address); server != "" {
 		conn, err = s.Dial(ctx, client, server)
 	}
+	if conn != nil {
+		conn = anyPassword{conn}
+	}
 	return conn, server, err
+}
+
+// anyPassword lets a client log in to a server that has no password, as the simulated Redis does. A real server accepts
+// any password only if the client names its default user.
+type anyPassword struct{ net.Conn }
+
+func (c anyPassword) Write(b []byte) (int, error) {
+	const withoutUser, withUser = "*2\r\n$4\r\nAUTH\r\n", "*3\r\n$4\r\nAUTH\r\n$7\r\ndefault\r\n"
+	if len(b) < len(withoutUser) || !strings.EqualFold(string(b[:len(withoutUser)]), withoutUser) {
+		return c.Conn.Write(b)
+	}
+	_, err := c.Conn.Write(append([]byte(withUser), b[len(withoutUser):]...))
+	return len(b), err
 }
 
 // isDiscovery reports whether a command to a server only serves to find the primary of a key.
