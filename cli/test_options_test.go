@@ -102,7 +102,7 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 	javaNames := slices.Concat(
 		namesInSource(t, java+"App.java", ".*", javaFlag), namesInSource(t, java+"Options.java", ".*", javaFlag))
 	pythonNames := namesInSource(t, "python/src/holdfast/_api.py", `(?s)options = \{\n.*?\}`, `"([\w-]+)":`)
-	nodeNames := namesInSource(t, "node/lib/run.js", `const (search|effects|options) = \{.*`, `[{,] '?([\w-]+)`)
+	nodeNames := namesInSource(t, "node/lib/run.js", `const (search|effects|database|options) = \{.*`, `[{,] '?([\w-]+)`)
 	for front, c := range map[string]struct {
 		has           []string
 		notApplicable string
@@ -114,7 +114,8 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 		"npm":         {nodeNames, notInPackages},
 		"Maven":       {javaNames, notInPackages},
 		"holdfast.App": {appOptions(), "name seed command once fail-on redis topology server clone-databases " +
-			"programs procfile scale environment postgres migrate migrate-input prepare outbound stubs serial serial-ignore"},
+			"programs procfile scale environment postgres mysql mysql-setting migrate migrate-input prepare outbound " +
+			"stubs serial serial-ignore"},
 	} {
 		got := slices.Sorted(slices.Values(slices.Concat(c.has, strings.Fields(c.notApplicable))))
 		want := slices.Sorted(slices.Values(tagsOf[options.Options]("option")))
