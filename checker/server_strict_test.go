@@ -53,8 +53,8 @@ func TestStrictAnswers(t *testing.T) {
 		{name: "a late majority counts", history: extended(13, ok, "n1", "n2"),
 			want: Violation, kind: YesButUsedUp, ops: []int{5, 8}},
 		{name: "a late majority does not count", history: extended(13, info, "n1", "n2"), want: Pass},
-		{name: "a pause between the votes", history: paused(13.1), want: Violation, kind: YesButUsedUp, ops: []int{0, 6},
-			fault: "pause (c1 paused, 1.10s to 13.00s)"},
+		{name: "a pause between the votes", history: paused(13.1), want: Violation, kind: YesButUsedUp,
+			ops: []int{0, 6}, fault: "pause (c1 paused, 1.10s to 13.00s)"},
 		{name: "a pause after the votes", history: paused(1.05), want: Pass},
 		{name: "a slow majority counts", history: extended(9, ok, "n1", "n2"), want: Pass},
 	})

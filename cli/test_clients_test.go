@@ -24,7 +24,8 @@ redis.from_url(os.environ["REDIS_URL"]).incr("n")
 resolve()
 print("resolved twice")
 `
-	r := testIn(t, applications, needApplications(t), "--once", "resolved twice", "--first", "--", "python3", "-c", program)
+	r := testIn(t, applications, needApplications(t), "--once", "resolved twice", "--first",
+		"--", "python3", "-c", program)
 	r.want(t, reports.ExitViolation, "printed twice").lacks(t, "cannot be recreated")
 }
 

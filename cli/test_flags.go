@@ -82,7 +82,8 @@ func (f *testFlags) add(cmd *cobra.Command) {
 	fl.StringArrayVar(&f.MySQLSettings, "mysql-setting", nil,
 		"setting of that server, such as sql_mode=ANSI, or port=13306 for a further port (repeatable)")
 	fl.StringVar(&f.Migrate, "migrate", "",
-		"shell command that creates the schema and the data from which each run starts; without --mysql, it implies --postgres")
+		"shell command that creates the schema and the data from which each run starts; "+
+			"without --mysql, it implies --postgres")
 	fl.StringArrayVar(&f.MigrateInputs, "migrate-input", nil,
 		"pattern of the files whose change makes --migrate run again (repeatable; default: all that it reads)")
 	fl.StringArrayVar(&f.Real, "real", nil,

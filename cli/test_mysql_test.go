@@ -46,7 +46,8 @@ func TestMySQLClients(t *testing.T) {
 				args := []string{"--mysql", "--migrate", createMySQLCounter, "--workers", "2", "--serial", "--quick"}
 				// The variables would make the migration run again.
 				command := slices.Concat([]string{"--", "env"}, env, client.command)
-				return testIn(t, "../internal/app/testdata/clients", needMySQL(t, server), slices.Concat(args, flags, command)...)
+				args = slices.Concat(args, flags, command)
+				return testIn(t, "../internal/app/testdata/clients", needMySQL(t, server), args...)
 			}
 			t.Run(server+"/"+client.name+"/broken", func(t *testing.T) {
 				if server == "MySQL" && client.name != "mysql2" {
@@ -77,7 +78,8 @@ func TestOwnMySQL(t *testing.T) {
 			want(t, reports.ExitViolation, "drew orders:ANSI_QUOTES", "--mysql-setting 'port=13306'")
 	})
 	t.Run("a migration in real time", func(t *testing.T) {
-		const migrate = `env -i LD_PRELOAD= PATH="$PATH" mysql -S "$MYSQL_UNIX_PORT" -e "CREATE TABLE t AS SELECT 7 AS n"`
+		const migrate = `env -i LD_PRELOAD= PATH="$PATH" mysql -S "$MYSQL_UNIX_PORT" ` +
+			`-e "CREATE TABLE t AS SELECT 7 AS n"`
 		search(t, "--mysql", "--migrate", migrate, "--", "mysql", "-Ne", "SELECT CONCAT('drew ', n) FROM t").
 			want(t, reports.ExitViolation, "drew 7")
 	})
@@ -86,7 +88,8 @@ func TestOwnMySQL(t *testing.T) {
 		search(t, "--mysql", "--migrate", dump, "--", "true").want(t, reports.ExitError, "Install MySQL 8")
 		search(t, "--mysql", "--mysql-setting", "no_such=1", "--", "true").want(t, reports.ExitError, "no_such")
 		search(t, "--", "mysql", "-hdb", "-e", "SELECT 1").want(t, reports.ExitUnknown, "start it with --mysql")
-		search(t, "--mysql", "--mysql-setting", "datadir=/", "--", "true").want(t, exitUsage, "holdfast sets that itself")
+		search(t, "--mysql", "--mysql-setting", "datadir=/", "--", "true").
+			want(t, exitUsage, "holdfast sets that itself")
 		search(t, "--mysql", "--postgres", "--", "true").want(t, exitUsage, "one database")
 		search(t, "--mysql", "--real", "mysql://db/shop", "--", "true").want(t, exitUsage, "remove that from --real")
 	})

@@ -102,7 +102,8 @@ func TestFrontEndsHaveTheSameOptions(t *testing.T) {
 	javaNames := slices.Concat(
 		namesInSource(t, java+"App.java", ".*", javaFlag), namesInSource(t, java+"Options.java", ".*", javaFlag))
 	pythonNames := namesInSource(t, "python/src/holdfast/_api.py", `(?s)options = \{\n.*?\}`, `"([\w-]+)":`)
-	nodeNames := namesInSource(t, "node/lib/run.js", `const (search|effects|database|options) = \{.*`, `[{,] '?([\w-]+)`)
+	nodeNames := namesInSource(t, "node/lib/run.js",
+		`const (search|effects|database|options) = \{.*`, `[{,] '?([\w-]+)`)
 	for front, c := range map[string]struct {
 		has           []string
 		notApplicable string

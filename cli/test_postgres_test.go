@@ -109,7 +109,9 @@ func TestOwnPostgresLeavesNothing(t *testing.T) {
 }
 
 // checkLeavesNothing interrupts a test, and kills one that an ordinary user runs. Both functions get its TMPDIR.
-func checkLeavesNothing(t *testing.T, args []string, isBusy func(*testProcess, string) bool, check func(*testing.T, string)) {
+func checkLeavesNothing(
+	t *testing.T, args []string, isBusy func(*testProcess, string) bool, check func(*testing.T, string),
+) {
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
 		temp, err := os.MkdirTemp("/tmp", "") // the server's user must be able to enter it
 		if err != nil || os.Chmod(temp, 0o777) != nil {

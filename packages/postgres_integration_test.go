@@ -42,6 +42,7 @@ func checkPostgres(p *project, e ecosystem) {
 	p.write("schema.sql", "CREATE TABLE counter AS SELECT 7 AS n")
 	p.write("draw.sh", `psql -qAt -c "SELECT 'drew ' || n FROM counter" -c "UPDATE counter SET n = n + 1"`)
 	p.write(test.file, test.source)
-	env := "PATH=\"$PATH\":'" + filepath.Dir(installation.Program) + "' HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "
+	bin := filepath.Dir(installation.Program)
+	env := "PATH=\"$PATH\":'" + bin + "' HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "
 	p.fails(env+test.command, `"drew 7" was printed twice`)
 }

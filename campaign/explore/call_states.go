@@ -86,11 +86,12 @@ func (c triedCall) delayReplies() {
 	c.Length = nemesis.TTLs(2)
 }
 
-// pauseBeforeLastVote lets the earlier votes expire. That reaches a lock whose nodes time out long before its lease ends.
+// pauseBeforeLastVote lets the earlier votes expire, also if the nodes time out long before the lease ends.
 func (c triedCall) pauseBeforeLastVote() {
 	client := cluster.ClientName(1)
 	when := nemesis.Trigger{Command: nemesis.AnyCommand, Node: c.nodes[len(c.nodes)-2], Client: client, Nth: 1}
-	c.Nemesis = append(c.Nemesis, nemesis.Step{When: when, Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(1.2)})
+	pause := nemesis.Step{When: when, Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(1.2)}
+	c.Nemesis = append(c.Nemesis, pause)
 	c.Length = nemesis.TTLs(2)
 }
 

@@ -31,7 +31,7 @@ func dialing(address string, a *runner.App) *runner.App {
 	return a
 }
 
-// reconnecting returns a program whose workers begin a little late, and try an address every second meanwhile and later.
+// reconnecting returns a program whose workers try an address every second, also before and after their work.
 func reconnecting(address string, a *runner.App) *runner.App {
 	worker := a.Worker.(runner.Func)
 	a.Worker = runner.Func(func(ctx context.Context, e runner.Env) error {
@@ -118,7 +118,8 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 		{"its data is there", metrics, idle, judge.ExitUnknown, search.UnnamedServer},
 		{"its memory is there", metrics, dialing(metrics, new(forgetful)), judge.ExitUnknown, search.UnnamedServer},
 		{"a client reconnects beside a bug", broker, reconnecting(broker, new(forgetful)), judge.ExitViolation, ""},
-		{"a client reconnects beside a correct program", broker, reconnecting(broker, shop{}.app()), judge.ExitExpected, ""},
+		{"a client reconnects beside a correct program", broker, reconnecting(broker, shop{}.app()),
+			judge.ExitExpected, ""},
 		{"a client reconnects without a lock", broker, reconnecting(broker, shop{noLock: true}.app()),
 			judge.ExitUnknown, search.UnnamedServer},
 		{"a client of a store reconnects", documents, reconnecting(documents, new(forgetful)),

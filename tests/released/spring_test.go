@@ -47,7 +47,7 @@ func TestFlashSale(t *testing.T) {
 			broken, fixed, cause, line, advice string
 			flags                              []string
 		}{
-			{"lock-in-transaction", "lock-around-transaction", "write-after-release", "Shop.java", "@Transactional", sale},
+			{"lock-in-transaction", "lock-around-transaction", "write-after-release", "Shop.java", "@Transact", sale},
 			{"synchronized", "row-lock", "no-common-lock", "Shop.java", "synchronized", sale},
 			{"lease-time", "watchdog", "work-outlasts-lease", "Shop.java", "leaseTime", sale},
 			{"locked-job", "recorded-job", "rerun-after-release", "LockedJob.java", "@Scheduled", job},

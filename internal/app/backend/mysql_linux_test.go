@@ -66,7 +66,10 @@ var mysqlTimerCases = map[string][][]step{
 		{{1, "UPDATE seats SET n = n + 2; SELECT MAX(n) FROM seats", "2s 2"}},
 	},
 	"a deadlock ends the smaller transaction": {
-		{{0, "BEGIN; UPDATE seats SET n = 1 WHERE id = 1", "0s"}, {1, "UPDATE seats SET n = 1 WHERE id = 2", "3s 1213"}},
+		{
+			{0, "BEGIN; UPDATE seats SET n = 1 WHERE id = 1", "0s"},
+			{1, "UPDATE seats SET n = 1 WHERE id = 2", "3s 1213"},
+		},
 		{
 			{0, "BEGIN; UPDATE seats SET n = 2 WHERE id = 2; INSERT INTO seats () VALUES (), (), ()", "0s"},
 			{3, "UPDATE seats SET n = 2 WHERE id = 1", "3s"},

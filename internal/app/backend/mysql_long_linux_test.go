@@ -66,7 +66,8 @@ func TestTimersOfARealMySQL(t *testing.T) {
 				return runSteps(sessions, func() (func(string) string, func()) { return mysqlSession(t, config) })
 			}
 			for name, sessions := range mysqlTimerCases {
-				run("", [][]step{{{0, "DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop; " + mysqlSeats, ""}}})
+				const reset = "DROP DATABASE IF EXISTS shop; CREATE DATABASE shop; USE shop; " + mysqlSeats
+				run("", [][]step{{{0, reset, ""}}})
 				got := run("shop", sessions)
 				// MySQL looks for the timeouts of row locks once a second.
 				if server == "MySQL" && name == "innodb_lock_wait_timeout" {

@@ -92,7 +92,8 @@ func (m *mysql) readImage(ctx context.Context, session Session, parentID uint32)
 func compareRows(before, after []imageRow) (reports []string) {
 	report := func(row imageRow, change, oldValues, newValues string) {
 		const format = `%s, "change": %q, "old": %s, "new": %s}`
-		reports = append(reports, fmt.Sprintf(format, strings.TrimSuffix(row.description, "}"), change, oldValues, newValues))
+		members := strings.TrimSuffix(row.description, "}")
+		reports = append(reports, fmt.Sprintf(format, members, change, oldValues, newValues))
 	}
 	unmatched := map[string][]string{}
 	for _, row := range after {

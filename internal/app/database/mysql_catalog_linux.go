@@ -151,7 +151,8 @@ func (m *mysql) readDatabases(ctx context.Context) (*catalog, error) {
 		case "BASE TABLE", "SYSTEM VERSIONED":
 			sizes[name.Schema]++
 			c.Tables = append(c.Tables, &table{
-				tableName: name, HasTransactions: row[3] == "InnoDB", KeepsHistory: kind != "BASE TABLE", NextID: row[4],
+				tableName: name, HasTransactions: row[3] == "InnoDB", KeepsHistory: kind != "BASE TABLE",
+				NextID: row[4],
 			})
 		}
 	}

@@ -24,7 +24,8 @@ var mariaDBPackages = packageNames{
 // findMySQL also looks in the directories of daemons, which an ordinary user's search path lacks.
 func findMySQL() (Installation, error) {
 	var programs []string
-	for _, dir := range append(filepath.SplitList(os.Getenv("PATH")), "/usr/sbin", "/usr/libexec", "/usr/local/mysql/bin") {
+	dirs := append(filepath.SplitList(os.Getenv("PATH")), "/usr/sbin", "/usr/libexec", "/usr/local/mysql/bin")
+	for _, dir := range dirs {
 		for _, name := range []string{"mysqld", "mariadbd"} {
 			if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil && filepath.IsAbs(path) {
 				programs = append(programs, path)

@@ -81,7 +81,8 @@ func (t *Template) initializeMySQL(ctx context.Context) (remarks []string, err e
 			return nil, t.run(ctx, path, append(args, "--auth-root-authentication-method=normal", "--skip-test-db")...)
 		}
 	}
-	return nil, fmt.Errorf("%s is missing beside %s. Install it: %s", script, t.Program, mariaDBPackages.installCommand())
+	command := mariaDBPackages.installCommand()
+	return nil, fmt.Errorf("%s is missing beside %s. Install it: %s", script, t.Program, command)
 }
 
 // mysql keeps its process from one run to the next if it can, because a start takes up to a second.

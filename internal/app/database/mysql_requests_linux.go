@@ -178,7 +178,7 @@ func (m *mysql) NoteError(message string) {
 	}
 	for _, name := range m.aliases {
 		if strings.Contains(message, "Unknown database '"+name+"'") || strings.HasPrefix(message, "Table '"+name+".") {
-			const format = "a statement names the database %s, but the migration has put its tables into another one. " +
+			const format = "a statement names the database %s, but the migration has used another one. " +
 				"Let the migration connect to that name, as in --migrate 'mysql %[1]s < schema.sql'"
 			m.obstacle = cmp.Or(m.obstacle, error(obstacle(fmt.Sprintf(format, name))))
 		}

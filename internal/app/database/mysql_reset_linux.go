@@ -195,10 +195,10 @@ func (m *mysql) endSessions(ctx context.Context) error {
 }
 
 // rowCounters matches the counters of the statements that change nothing but rows and their own session.
-var rowCounters = regexp.MustCompile(`^Com_((select|insert|update|delete|replace|load|do|begin|commit|rollback|savepoint|` +
-	`release_savepoint|set_option|show|stmt|call_procedure|compound_sql|admin_commands|change_db|lock_tables|kill|help|` +
-	`unlock_tables|prepare_sql|execute|dealloc_sql|signal|resignal|get_diagnostics|empty_query|explain_other|checksum|ha)` +
-	`(_|$))`)
+var rowCounters = regexp.MustCompile(`^Com_(select|insert|update|delete|replace|load|do|begin|commit|rollback|` +
+	`savepoint|release_savepoint|set_option|show|stmt|call_procedure|compound_sql|admin_commands|change_db|kill|` +
+	`lock_tables|unlock_tables|prepare_sql|execute|dealloc_sql|signal|resignal|get_diagnostics|empty_query|` +
+	`explain_other|checksum|ha|help)(_|$)`)
 
 // readCounters returns a text that changes with every other statement, also in a stored procedure.
 func (m *mysql) readCounters(ctx context.Context) (string, error) {

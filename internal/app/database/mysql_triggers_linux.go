@@ -68,7 +68,8 @@ func (c *catalog) triggers(t *table) []string {
 		case slices.Contains(t.Events, change): // the application's trigger may change the same tables
 			own += fmt.Sprintf(" IF %s THEN DO holdfast_report(NULL); END IF;", cascades)
 		default:
-			all = append(all, define("BEFORE "+change, guard(fmt.Sprintf("IF %s THEN %s END IF;", cascades, ask(false)))))
+			before := fmt.Sprintf("IF %s THEN %s END IF;", cascades, ask(false))
+			all = append(all, define("BEFORE "+change, guard(before)))
 			withCascade := own + " " + ask(true)
 			if slices.Contains(c.descendants(t), t) { // the answer includes the row itself
 				withCascade = ask(true)

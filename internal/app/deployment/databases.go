@@ -88,7 +88,8 @@ func (d Deployment) DatabaseServers() (servers []wire.Server) {
 }
 
 func (d Deployment) isDatabaseScheme(scheme string) bool {
-	return slices.ContainsFunc(d.databaseProtocol().Schemes, func(own string) bool { return strings.HasPrefix(scheme, own) })
+	isPrefix := func(own string) bool { return strings.HasPrefix(scheme, own) }
+	return slices.ContainsFunc(d.databaseProtocol().Schemes, isPrefix)
 }
 
 // schemeWithDriver matches a setting of DATABASE_URL whose scheme selects a driver of SQLAlchemy or of Rails.
@@ -124,7 +125,8 @@ func (d Deployment) DatabaseEnvironment(socketDir string) []string {
 		query, host = supplied.socketOptions(d.DatabaseSocket(socketDir))
 		u.RawQuery = query.Encode()
 	}
-	urls, port := []string{"DATABASE_URL=" + u.String(), "JDBC_DATABASE_URL=" + jdbc}, supplied.portVariable+"="+u.Port()
+	urls := []string{"DATABASE_URL=" + u.String(), "JDBC_DATABASE_URL=" + jdbc}
+	port := supplied.portVariable + "=" + u.Port()
 	return slices.Concat(urls, host, []string{port}, supplied.environment)
 }
 
@@ -136,7 +138,8 @@ func (d Deployment) adviseOnDatabase(address string) string {
 		isSocket := err != nil && strings.Contains(address, supplied.socketHint)
 		switch {
 		case isSocket && d.Database == kind:
-			return kind.Title() + "'s Unix socket is not supported: connect to " + loopback + ", or leave the host empty"
+			return kind.Title() + "'s Unix socket is not supported: connect to " + loopback +
+				", or leave the host empty"
 		case port == wire.Lookup(string(kind)).Port || isSocket && kind == trace.MySQL:
 			return "If that is " + kind.Title() + ", let holdfast start it with " + kind.Flag() +
 				", or name a test server with --real"

@@ -23,7 +23,8 @@ func TestDatabaseURLKeepsTheDriver(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := (Deployment{Database: "postgres"}).DatabaseEnvironment("")[0]; !strings.HasPrefix(got, "DATABASE_URL="+c.want+"://") {
+		got := Deployment{Database: "postgres"}.DatabaseEnvironment("")[0]
+		if !strings.HasPrefix(got, "DATABASE_URL="+c.want+"://") {
 			t.Errorf("with %q exported and %q in .env, got %s, want the scheme %s", c.exported, c.file, got, c.want)
 		}
 	}

@@ -82,7 +82,8 @@ func (o *Options) checkProgram(f FrontEnd) error {
 		return fmt.Errorf("holdfast starts one database: remove %s or %s, and name that server with %s",
 			f.Name("postgres"), f.Name("mysql"), f.Name("real"))
 	case len(o.MySQLSettings) > 0 && !o.MySQL:
-		return fmt.Errorf("%s is for the server of %s: add that, or remove it", f.Name("mysql-setting"), f.Name("mysql"))
+		return fmt.Errorf("%s is for the server of %s: add that, or remove it",
+			f.Name("mysql-setting"), f.Name("mysql"))
 	case len(o.MigrateInputs) > 0 && o.Migrate == "":
 		return fmt.Errorf("%s names the inputs of a migration: add %s, or remove it",
 			f.Name("migrate-input"), f.Name("migrate"))

@@ -288,7 +288,8 @@ func (r *run) finishRealServers(err error) error {
 	switch {
 	case errors.Is(failed, errors.ErrUnsupported): // whatever else went wrong may follow from it
 		_, isOfProtocol := errors.AsType[wire.Unsupported](failed)
-		if command, ok := r.failedCommand.(RealTimer); ok && isOfProtocol && !r.setting.Cloned && command.UseRealTime() {
+		mayRepeat := isOfProtocol && !r.setting.Cloned
+		if command, ok := r.failedCommand.(RealTimer); ok && mayRepeat && command.UseRealTime() {
 			r.restart.Store(true)
 		}
 		r.Unknown = r.app.redact(failed.Error())

@@ -110,7 +110,8 @@ func (f *managedMySQLFramer) requestLogin(b []byte, out *Output) error {
 	capabilities &^= mysqlTLS | mysqlConnectAttributes | mysqlLongAnswers
 	capabilities |= mysqlWithDatabase | mysqlPluginAuth | mysqlSecureConnection
 	own := binary.LittleEndian.AppendUint32(nil, uint32(capabilities))
-	return f.mysqlFramer.Request(append(mysqlPacketOf(1, own, settings, f.credentials(database), f.method), rest...), out)
+	login := mysqlPacketOf(1, own, settings, f.credentials(database), f.method)
+	return f.mysqlFramer.Request(append(login, rest...), out)
 }
 
 func (f *managedMySQLFramer) beginLogin(sequence byte, answer, request []byte) {

@@ -35,7 +35,7 @@ type Protocol struct {
 	Locks                        *LockMonitor
 	isCancellation, namesSession func(b []byte) bool
 
-	// These are needed if holdfast can supply the server. NewHostedFramer replaces NewFramer if that server has a [Host].
+	// These are needed if holdfast can supply the server. NewHostedFramer is for a server with a [Host].
 	newRowDecoder   func() RowDecoder
 	NewHostedFramer func(Host) Framer
 	// IsTLSRequest reports whether the next reply to a client's latest write decides about TLS. GrantTLS changes that

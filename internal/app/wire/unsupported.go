@@ -35,7 +35,8 @@ var unsupported = []struct {
 
 // IsUnsupportedStore reports whether such a protocol, by its name, is that of a server which may have a program's data.
 func IsUnsupportedStore(title string) bool {
-	return slices.Contains([]string{"MongoDB", "Cassandra", "SQL Server", "Oracle Database", "Memcached", "ZooKeeper"}, title)
+	stores := []string{"MongoDB", "Cassandra", "SQL Server", "Oracle Database", "Memcached", "ZooKeeper"}
+	return slices.Contains(stores, title)
 }
 
 // UnsupportedScheme returns the name of the protocol of some URLs if holdfast does not support it, and otherwise "".

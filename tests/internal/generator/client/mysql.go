@@ -65,7 +65,8 @@ func (s *mysqlSession) execute(ctx context.Context, statement string, vars progr
 		return fmt.Sprint(min(count, 1)), err // an upsert counts an updated row twice
 	}
 	var value sql.NullString
-	if err := s.conn.QueryRowContext(ctx, text, parameters...).Scan(&value); err != nil && !errors.Is(err, sql.ErrNoRows) {
+	err := s.conn.QueryRowContext(ctx, text, parameters...).Scan(&value)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return "", err
 	}
 	if statement == program.TryAdvisoryLock || statement == program.AdvisoryUnlock {

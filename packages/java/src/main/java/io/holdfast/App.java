@@ -84,7 +84,7 @@ public final class App extends Options<App> {
         return flag("mysql-setting", List.of(settings));
     }
 
-    /** Runs a step once, on MySQL or else on PostgreSQL. Each run starts from the schema and the data that it leaves. */
+    /** Runs a step once, on MySQL or else on PostgreSQL. Each run starts from what it leaves. */
     public App migrate(Step migration) {
         return step("migrate", migration);
     }
