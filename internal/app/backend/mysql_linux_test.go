@@ -34,6 +34,8 @@ const mysqlSchema = `CREATE DATABASE shop; USE shop; ` + mysqlSeats + `;
 	INSERT INTO notes (id, author) VALUES (7, 0), (8, 5);
 	CREATE TABLE audited (id int PRIMARY KEY); INSERT INTO audited VALUES (1);
 	CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW UPDATE seats SET n = n + 1 WHERE id = 2;
+	CREATE TABLE volatile (id int) ENGINE = MEMORY; INSERT INTO volatile VALUES (4);
+	CREATE DEFINER = production@'10.%' VIEW kept AS SELECT id FROM volatile;
 	CREATE TABLE odd (id binary(16) PRIMARY KEY, flag bit(1), doc json, at timestamp NULL, body longblob, ` +
 	"`a'b` int(5) zerofill) ENGINE = MyISAM"
 
@@ -210,6 +212,7 @@ func testMySQLReset(t *testing.T, n *Network) {
 		wantMySQLResults(t, n, "", []step{
 			{0, state, "0s 2 2 35 1 NO_ENGINE_SUBSTITUTION shop"},
 			{0, "INSERT INTO seats () VALUES (); SELECT LAST_INSERT_ID()", "0s 3"},
+			{0, "SELECT id FROM kept", "0s 4"},
 		})
 	}
 }

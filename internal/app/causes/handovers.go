@@ -159,6 +159,9 @@ func claimIgnored(f *facts.Facts) *Evidence {
 		if min(won, lost) < 0 || !f.Beats(won, lost) || mayRecordDecision(f, lost) {
 			continue
 		}
+		if len(f.Events[lost].Rows) > 0 { // MySQL does not count a row that gets the value which it has
+			continue
+		}
 		evidence := at(lost, "This write changed nothing, because w%d had made it first. "+
 			"w%d did the work all the same%s.", f.Events[won].Worker, f.Events[lost].Worker, place(f, work[1]))
 		evidence.Related = []int{won}

@@ -223,7 +223,10 @@ var table = []Cause{
 		FixIn: map[Store]string{
 			Database: "Claim the row with one UPDATE whose WHERE demands that it is free, and check the count of rows.",
 		},
-		rules: []rule{when(unchecked, stored(overwritten)), refines(Race, overwritten), refines(Race, joined)},
+		rules: []rule{
+			when(unchecked, stored(overwritten)), refines(Race, overwritten), refines(Race, joined),
+			refines(WriteWithoutLock, overwritten),
+		},
 	},
 	{
 		ID: "lock-ends-with-statement", Kind: Race, Severity: checks.Bug,
@@ -275,8 +278,12 @@ var table = []Cause{
 	},
 	{
 		ID: "old-snapshot", Severity: checks.Bug,
-		Title:       "a worker reads from a snapshot that is older than its lock",
-		Fix:         "Begin the transaction after acquiring the lock.",
+		Title: "a worker reads from a snapshot that is older than its lock",
+		Fix:   "Begin the transaction after acquiring the lock.",
+		FixIn: map[Store]string{
+			Database: "Take an advisory lock before the transaction begins. " +
+				"Take a row lock with the first query of its transaction.",
+		},
 		FixInSpring: commitsAfterMethod,
 		rules:       []rule{refines(Race, oldSnapshot)},
 	},

@@ -33,6 +33,8 @@ type table struct {
 	tableName
 	// HasTransactions is false for an engine such as MyISAM, and KeepsHistory is true for system versioning.
 	HasTransactions, KeepsHistory bool
+	// IsInMemory is true if a restart empties the table.
+	IsInMemory bool
 	// NextID is the value of AUTO_INCREMENT, or "".
 	NextID  string
 	Columns []column
@@ -152,7 +154,7 @@ func (m *mysql) readDatabases(ctx context.Context) (*catalog, error) {
 			sizes[name.Schema]++
 			c.Tables = append(c.Tables, &table{
 				tableName: name, HasTransactions: row[3] == "InnoDB", KeepsHistory: kind != "BASE TABLE",
-				NextID: row[4],
+				IsInMemory: row[3] == "MEMORY", NextID: row[4],
 			})
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -69,15 +70,18 @@ func (t *Template) mysqlOptions(dir string) []string {
 }
 
 func (t *Template) initializeMySQL(ctx context.Context) (remarks []string, err error) {
-	args := append(t.mysqlOptions(t.Data), "--tmpdir="+t.Root)
+	own := *t // other settings may fail the statements that create the data
+	own.Settings = slices.DeleteFunc(slices.Clone(t.Settings), func(setting string) bool {
+		name, _, _ := strings.Cut(setting, "=")
+		return name != "lower_case_table_names" && name != "innodb_page_size"
+	})
+	args := append(own.mysqlOptions(t.Data), "--tmpdir="+t.Root)
 	if !t.IsMariaDB {
 		return nil, t.run(ctx, t.Program, append(args, "--initialize-insecure")...)
 	}
 	const script = "mariadb-install-db"
 	for _, dir := range []string{"../bin", "../scripts"} {
 		if path, err := exec.LookPath(filepath.Join(filepath.Dir(t.Program), dir, script)); err == nil {
-			// The script splits its arguments at blanks, and needs only the settings that are fixed in the data.
-			args = slices.DeleteFunc(args, func(arg string) bool { return strings.ContainsAny(arg, " \t\n") })
 			return nil, t.run(ctx, path, append(args, "--auth-root-authentication-method=normal", "--skip-test-db")...)
 		}
 	}
@@ -143,9 +147,11 @@ func (m *mysql) start(ctx context.Context) (err error) {
 		return m.exec(ctx, mysqlSetUp)
 	}
 	if m.saved == nil {
-		m.saved, err = readSavedData(m.dir)
+		if m.saved, err = readSavedData(m.dir); err != nil {
+			return err
+		}
 	}
-	return err
+	return m.exec(ctx, m.saved.refillsOfMemory()...)
 }
 
 // connect opens holdfast's own connections, and reports false if the server does not listen yet.
@@ -167,6 +173,10 @@ func (m *mysql) connect(ctx context.Context, user string) (isConnected bool, err
 		_, err = m.reader.ExecContext(ctx, ownSession+"REPEATABLE READ")
 	}
 	if err != nil {
+		select { // a server that refuses a setting may already have its socket
+		case <-m.exited:
+		case <-time.After(2 * time.Second):
+		}
 		return false, cmp.Or(m.Err(), err)
 	}
 	return true, m.exec(ctx, ownSession+"READ UNCOMMITTED")
@@ -221,11 +231,30 @@ func (m *mysql) query(ctx context.Context, text string) (all [][]string, err err
 	return all, rows.Err()
 }
 
+// missingDefiners lists the users that a dump names as the owners of its views and programs, but does not create.
+const missingDefiners = `
+SELECT definer FROM (
+  SELECT definer FROM information_schema.views WHERE table_schema NOT IN ` + systemSchemas + `
+  UNION SELECT definer FROM information_schema.routines WHERE routine_schema NOT IN ` + systemSchemas + `
+  UNION SELECT definer FROM information_schema.triggers WHERE trigger_schema NOT IN ` + systemSchemas + `
+) named WHERE BINARY definer NOT IN (SELECT BINARY CONCAT(user, '@', host) FROM mysql.user) ORDER BY 1`
+
+func (m *mysql) createDefiners(ctx context.Context) error {
+	definers, err := m.query(ctx, missingDefiners)
+	for _, row := range definers {
+		if at := strings.LastIndexByte(row[0], '@'); at >= 0 && err == nil {
+			user := quoteText(row[0][:at]) + "@" + quoteText(row[0][at+1:])
+			err = m.exec(ctx, "CREATE USER IF NOT EXISTS "+user, "GRANT ALL ON *.* TO "+user)
+		}
+	}
+	return err
+}
+
 func (m *mysql) finish(ctx context.Context) (remarks []string, err error) {
 	if err := m.endSessions(ctx); err != nil {
 		return nil, err
 	}
-	if err := m.watchTables(ctx); err != nil {
+	if err := cmp.Or(m.createDefiners(ctx), m.watchTables(ctx)); err != nil {
 		return nil, err
 	}
 	if err := m.saveData(ctx); err != nil {

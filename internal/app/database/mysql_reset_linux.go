@@ -43,6 +43,16 @@ func readSavedData(dir string) (saved *savedData, err error) {
 	return saved, json.Unmarshal(text, &saved)
 }
 
+// refillsOfMemory returns the statements that restore the tables which a restart has emptied.
+func (s *savedData) refillsOfMemory() (statements []string) {
+	for _, t := range s.Catalog.Tables {
+		if t.IsInMemory {
+			statements = append(statements, s.Refills[t.quoted()]...)
+		}
+	}
+	return statements
+}
+
 // saveData copies the tables. It also fills each from its copy, so that the first run of a server finds the same pages
 // and statistics as later runs.
 func (m *mysql) saveData(ctx context.Context) error {
