@@ -15,7 +15,7 @@ import (
 //	w1   acquire  work  release
 //	w2                           acquire  work
 func rerunAfterRelease(f *facts.Facts) *Evidence {
-	first, second := f.Duplicate()
+	first, second := f.DuplicateJob()
 	if first < 0 || f.Profile.Needed > 1 {
 		return nil
 	}
@@ -38,7 +38,7 @@ func rerunAfterRelease(f *facts.Facts) *Evidence {
 //	w1   set key  work  (key expires)
 //	w2                                 set key  work
 func rerunAfterExpiry(f *facts.Facts) *Evidence {
-	first, second := f.Duplicate()
+	first, second := f.DuplicateJob()
 	isOtherLock := func(h *facts.Hold) bool { return h.Key.Pattern != f.Holds[0].Key.Pattern }
 	if first < 0 || f.AnyHold(isOtherLock) {
 		return nil

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -246,6 +247,17 @@ func count(holds bool) int {
 // Duplicate returns two events in which different workers do the same work: they print what must
 // be printed once, or else add the same thing to some data. Both are -1 if there are none.
 func (f *Facts) Duplicate() (first, second int) {
+	return f.duplicate(func(e *trace.Event) trace.Hash { return e.Site })
+}
+
+// DuplicateJob is like [Facts.Duplicate], but also finds work that several workers do with different values in a run
+// that passes. The replicas of a scheduled job take turns in that way.
+func (f *Facts) DuplicateJob() (first, second int) { return f.duplicate(requestHash) }
+
+func requestHash(e *trace.Event) trace.Hash { return trace.HashOf(fmt.Sprint(e.Content, e.Parameters)) }
+
+// duplicate skips the writes whose kind is [Profile.Repeatable].
+func (f *Facts) duplicate(kindOf func(*trace.Event) trace.Hash) (first, second int) {
 	if f.PrintedTwice() {
 		first = f.Find(func(e *trace.Event) bool { return e.Got(trace.Duplicate) })
 		if first < 0 || f.Events[first].Worker == f.Events[f.Repeated].Worker {
@@ -253,15 +265,14 @@ func (f *Facts) Duplicate() (first, second int) {
 		}
 		return first, f.Repeated
 	}
-	type request struct{ content, parameters trace.Hash }
-	seen := map[request]int{}
+	seen := map[trace.Hash]int{}
 	for i := range f.Events {
 		e := &f.Events[i]
 		adds := e.Write && e.Does(trace.Add) && !e.NoEffect && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
-		if !adds || f.Profile.Repeatable[e.Site] || !f.IsChecked(i) {
+		if !adds || f.Profile.Repeatable[kindOf(e)] || !f.IsChecked(i) {
 			continue
 		}
-		id := request{e.Content, e.Parameters}
+		id := requestHash(e)
 		if first, ok := seen[id]; ok && f.Events[first].Worker != e.Worker {
 			return first, i
 		}

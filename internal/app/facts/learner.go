@@ -262,11 +262,13 @@ func (p *Profile) learnGuarded(t *trace.Trace) {
 		} else if !t.IsBroken() {
 			p.Unguarded[e.Site] = true
 		}
-		other := lastWorker[e.Site]
-		if e.Write && !t.IsBroken() && other != 0 && other != e.Worker {
-			p.Repeatable[e.Site] = true
+		for _, kind := range []trace.Hash{e.Site, requestHash(e)} {
+			other := lastWorker[kind]
+			if e.Write && !t.IsBroken() && other != 0 && other != e.Worker {
+				p.Repeatable[kind] = true
+			}
+			lastWorker[kind] = e.Worker
 		}
-		lastWorker[e.Site] = e.Worker
 	}
 }
 

@@ -36,7 +36,7 @@ type Profile struct {
 	Guarded map[trace.Hash]bool
 	// Unguarded has the sites of the writes and lines that occur without a lock in a passing run.
 	Unguarded map[trace.Hash]bool
-	// Repeatable has the sites at which several workers write in a run that passes.
+	// Repeatable has the site, and the whole request, of each write that several workers make in a run that passes.
 	Repeatable map[trace.Hash]bool
 	// Handovers has, by the site of a write, the site at which its worker then queues a job for another program.
 	Handovers map[trace.Hash]trace.Hash `json:",omitempty"`
