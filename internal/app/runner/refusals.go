@@ -33,6 +33,7 @@ func (c *Client) tolerate(address string) bool {
 		return false
 	}
 	refusal.Address, refusal.Protocol = r.app.redact(refusal.Address), wire.UnsupportedAt(address)
+	refusal.Role = wire.RoleOf(refusal.Protocol)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	refusal.First, refusal.Last = r.now(), r.now()

@@ -9,7 +9,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
 // A worker's connection to a server that the user has not named is refused, and the run goes on. Most such
@@ -80,7 +79,7 @@ func (c *calibration) weighRefusals() (result, error) {
 // isRetriedForWork reports whether a holder tries a broker or a store again, although its client has already failed.
 func isRetriedForWork(f *facts.Facts, r trace.Refusal) bool {
 	isWork := func(at time.Duration) bool { return mayBeWork(f, r.Worker, at) }
-	return r.Protocol != "" && slices.ContainsFunc(r.Prompted, isWork)
+	return r.Role != "" && slices.ContainsFunc(r.Prompted, isWork)
 }
 
 // isSideConnection reports whether any of the calm runs shows that an address has no part in the checked work.
@@ -133,7 +132,7 @@ func lacksGuard(o *outcome) bool {
 // isInBackground reports whether a client keeps reconnecting to a broker or a registry, whatever the holders of a lock
 // do. A store may have their record of the work, and its client may wait for such a connection instead of dialing.
 func isInBackground(f *facts.Facts, r trace.Refusal) bool {
-	if !f.TakesLock() || r.Last == r.First || wire.IsUnsupportedStore(r.Protocol) {
+	if !f.TakesLock() || r.Last == r.First || r.Role == trace.Store {
 		return false
 	}
 	latest := slices.Max(r.Attempts())

@@ -19,7 +19,17 @@ type Refusal struct {
 	Absent bool `json:",omitempty"`
 	// Protocol names what such an address usually speaks, if holdfast does not support that.
 	Protocol string `json:",omitempty"`
+	// Role is empty if the protocol does not show what the server is for. It may then only take metrics or logs.
+	Role ServerRole `json:",omitempty"`
 }
+
+// ServerRole is what a program uses a server for.
+type ServerRole string
+
+const (
+	Broker ServerRole = "broker"
+	Store  ServerRole = "store"
+)
 
 // maxPrompted bounds [Refusal.Prompted].
 const maxPrompted = 20

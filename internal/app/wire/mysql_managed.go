@@ -93,7 +93,8 @@ func (f *managedMySQLFramer) requestLogin(b []byte, out *Output) error {
 	if !isWhole {
 		return nil
 	}
-	if f.held = nil; len(payload) == mysqlLoginHeader {
+	f.held = nil
+	if len(payload) == mysqlLoginHeader {
 		return f.requestLogin(rest, out)
 	}
 	fields := mysqlFields(payload)

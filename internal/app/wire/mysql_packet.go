@@ -93,7 +93,8 @@ func (f *mysqlFields) terminated() string {
 
 // failure reads an error after its first byte.
 func (f mysqlFields) failure() (code uint64, message string) {
-	if code = f.fixed(2); bytes.HasPrefix(f, []byte("#")) {
+	code = f.fixed(2)
+	if bytes.HasPrefix(f, []byte("#")) {
 		f.bytes(6) // the SQLSTATE
 	}
 	return code, string(f)

@@ -6,6 +6,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // UnsupportedAdvice follows the name of a protocol that holdfast does not support.
@@ -15,28 +17,33 @@ const UnsupportedAdvice = "which holdfast does not support. " +
 // unsupported has the protocols that applications often use, and that holdfast can neither simulate nor pass on.
 var unsupported = []struct {
 	title          string
+	role           trace.ServerRole
 	schemes, ports []string
 }{
-	{"AMQP (RabbitMQ)", []string{"amqp", "amqps", "pyamqp"}, []string{"5671", "5672"}},
-	{"Kafka", []string{"kafka"}, []string{"9092", "29092"}},
-	{"RocketMQ", nil, []string{"9876", "10911"}},
-	{"ActiveMQ", nil, []string{"61616"}},
-	{"NATS", []string{"nats"}, []string{"4222"}},
-	{"MQTT", []string{"mqtt", "mqtts"}, []string{"1883", "8883"}},
-	{"Pulsar", []string{"pulsar"}, []string{"6650"}},
-	{"MongoDB", []string{"mongodb"}, []string{"27017"}},
-	{"Cassandra", []string{"cassandra"}, []string{"9042"}},
-	{"SQL Server", []string{"mssql", "sqlserver"}, []string{"1433"}},
-	{"Oracle Database", []string{"oracle"}, []string{"1521"}},
-	{"Memcached", []string{"memcache", "memcached"}, []string{"11211"}},
-	{"ZooKeeper", []string{"zookeeper"}, []string{"2181"}},
-	{"gRPC", []string{"grpc", "grpcs"}, []string{"4317", "7233", "9848", "50051"}},
+	{"AMQP (RabbitMQ)", trace.Broker, []string{"amqp", "amqps", "pyamqp"}, []string{"5671", "5672"}},
+	{"Kafka", trace.Broker, []string{"kafka"}, []string{"9092", "29092"}},
+	{"RocketMQ", trace.Broker, nil, []string{"9876", "10911"}},
+	{"ActiveMQ", trace.Broker, nil, []string{"61616"}},
+	{"NATS", trace.Broker, []string{"nats"}, []string{"4222"}},
+	{"MQTT", trace.Broker, []string{"mqtt", "mqtts"}, []string{"1883", "8883"}},
+	{"Pulsar", trace.Broker, []string{"pulsar"}, []string{"6650"}},
+	{"MongoDB", trace.Store, []string{"mongodb"}, []string{"27017"}},
+	{"Cassandra", trace.Store, []string{"cassandra"}, []string{"9042"}},
+	{"SQL Server", trace.Store, []string{"mssql", "sqlserver"}, []string{"1433"}},
+	{"Oracle Database", trace.Store, []string{"oracle"}, []string{"1521"}},
+	{"Memcached", trace.Store, []string{"memcache", "memcached"}, []string{"11211"}},
+	{"ZooKeeper", trace.Store, []string{"zookeeper"}, []string{"2181"}},
+	{"gRPC", "", []string{"grpc", "grpcs"}, []string{"4317", "7233", "9848", "50051"}},
 }
 
-// IsUnsupportedStore reports whether such a protocol, by its name, is that of a server which may have a program's data.
-func IsUnsupportedStore(title string) bool {
-	stores := []string{"MongoDB", "Cassandra", "SQL Server", "Oracle Database", "Memcached", "ZooKeeper"}
-	return slices.Contains(stores, title)
+// RoleOf returns the role of the servers of an unsupported protocol, by its name.
+func RoleOf(title string) trace.ServerRole {
+	for _, protocol := range unsupported {
+		if protocol.title == title {
+			return protocol.role
+		}
+	}
+	return ""
 }
 
 // UnsupportedScheme returns the name of the protocol of some URLs if holdfast does not support it, and otherwise "".
