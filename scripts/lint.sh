@@ -80,7 +80,7 @@ lint_java() {
 	local out file files=() status=0
 	local junit=$tools/junit
 	for file; do # these are compiled for their tests, with the same warnings
-		[[ $file =~ ^internal/app/testdata/(incidents|libraries|services)/|^tests/released/ ]] || files+=("$file")
+		[[ $file =~ ^internal/app/testdata/(incidents|libraries|services)/|^tests/released/|^examples/flash-sale/ ]] || files+=("$file")
 	done
 	[ ${#files[@]} -gt 0 ] || return 0
 	scripts/install-adapters.sh java || return

@@ -2,7 +2,7 @@ package causes
 
 import (
 	"cmp"
-	"regexp"
+	"path"
 	"slices"
 	"strings"
 
@@ -23,13 +23,16 @@ const (
 // FixFor returns the fix that fits the program of a failing run.
 func (d *Diagnosis) FixFor(f *facts.Facts) string {
 	fix := cmp.Or(d.Cause.FixIn[storeOf(f.Focused(), d.Culprit)], d.Cause.Fix)
-	if f.Any(func(e *trace.Event) bool { return jvmLine.MatchString(e.Line) }) {
+	if f.Any(isFromJVM) {
 		return strings.TrimSpace(fix + " " + d.Cause.FixInSpring)
 	}
 	return fix
 }
 
-var jvmLine = regexp.MustCompile(`\.(java|kt):\d+$`)
+func isFromJVM(e *trace.Event) bool {
+	file, _, _ := strings.Cut(e.Line, ":")
+	return slices.Contains([]string{".java", ".kt"}, path.Ext(file))
+}
 
 // commitsAfterMethod is the reason for two causes in Spring.
 const commitsAfterMethod = "In Spring, @Transactional begins before its method and commits after it: " +
