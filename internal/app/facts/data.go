@@ -2,7 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -254,7 +253,8 @@ func (f *Facts) Duplicate() (first, second int) {
 // that passes. The replicas of a scheduled job take turns in that way.
 func (f *Facts) DuplicateJob() (first, second int) { return f.duplicate(requestHash) }
 
-func requestHash(e *trace.Event) trace.Hash { return trace.HashOf(fmt.Sprint(e.Content, e.Parameters)) }
+// requestHash identifies a request with its values.
+func requestHash(e *trace.Event) trace.Hash { return 31*e.Content + e.Parameters }
 
 // duplicate skips the writes whose kind is [Profile.Repeatable].
 func (f *Facts) duplicate(kindOf func(*trace.Event) trace.Hash) (first, second int) {
