@@ -31,17 +31,19 @@ func PrepareServers() error {
 	return err
 }
 
-// PostgresLibrary builds the preload library of the PostgreSQL server that holdfast test starts, and returns its path.
-func PostgresLibrary() (string, error) {
-	files, err := findBuild(postgresBuild)
+// DatabaseLibrary builds the preload library of a database server that holdfast test starts, and returns its path.
+// The server is "postgres", or "mysql" for MySQL and MariaDB.
+func DatabaseLibrary(server string) (string, error) {
+	b := postgresBuild
+	if server == "mysql" {
+		b = mysqlBuild
+	}
+	files, err := findBuild(b)
 	return files.library, err
 }
 
-// MySQLLibrary is [PostgresLibrary] for MySQL and MariaDB.
-func MySQLLibrary() (string, error) {
-	files, err := findBuild(mysqlBuild)
-	return files.library, err
-}
+// PostgresLibrary is [DatabaseLibrary] for PostgreSQL.
+func PostgresLibrary() (string, error) { return DatabaseLibrary("postgres") }
 
 // serverTimeout is how long a server may take for one turn.
 const serverTimeout = 20 * time.Second

@@ -29,5 +29,5 @@ func (*Server) Kill() {}
 // Close does nothing.
 func (*Server) Close() {}
 
-// MySQLLibrary always fails on this platform.
-func MySQLLibrary() (string, error) { return "", errPlatform() }
+// DatabaseLibrary always fails on this platform.
+func DatabaseLibrary(string) (string, error) { return "", errPlatform() }

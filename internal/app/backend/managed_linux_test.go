@@ -19,6 +19,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	_ "github.com/jackc/pgx/v5/stdlib" // for the managed server's own statements
 
+	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
@@ -150,7 +151,9 @@ func managedNetwork(t testing.TB, kind trace.Kind, migration string, settings ..
 			t.Fatal(err)
 		}
 	}
-	template, remove, err := database.NewTemplate(installation, settings)
+	library, err := virtual.DatabaseLibrary(string(kind))
+	needs.Met(t, err)
+	template, remove, err := database.NewTemplate(installation, library, settings)
 	needs.Met(t, err)
 	t.Cleanup(func() { check(remove()) })
 	_, err = template.Initialize(t.Context())

@@ -14,7 +14,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
@@ -26,7 +25,7 @@ const (
 
 func mysqlProduct() product {
 	return product{
-		driver: mysqlDriver, library: virtual.MySQLLibrary, socket: "mysqld.sock",
+		driver: mysqlDriver, socket: "mysqld.sock",
 		quit: syscall.SIGKILL, interrupt: syscall.SIGURG,
 		initialize: (*Template).initializeMySQL,
 		newEngine:  func(s *Server) engine { return &mysql{Server: s} },

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 )
 
@@ -24,7 +23,7 @@ const (
 
 func postgresProduct() product {
 	return product{
-		driver: postgresDriver, library: virtual.PostgresLibrary, socket: ".s.PGSQL.5432", refusesRoot: true,
+		driver: postgresDriver, socket: ".s.PGSQL.5432", refusesRoot: true,
 		// On SIGQUIT the postmaster ends its children and frees its shared memory, which SIGKILL would leave behind.
 		quit: syscall.SIGQUIT, interrupt: syscall.SIGUSR1,
 		initialize: (*Template).initializePostgres,

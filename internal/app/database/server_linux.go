@@ -25,8 +25,7 @@ const timeout = time.Minute
 // product is what all servers of one kind have in common.
 type product struct {
 	// driver is the database/sql driver, which package cli/servers registers.
-	driver  string
-	library func() (path string, err error)
+	driver string
 	// socket is the name of a server's socket in its directory.
 	socket string
 	// quit ends a server at once, and interrupt ends a session's wait for its client.

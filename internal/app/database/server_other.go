@@ -14,7 +14,7 @@ var errPlatform = errors.New("a database runs in virtual time only on Linux")
 type Server struct{}
 
 // NewTemplate always fails on this platform.
-func NewTemplate(Installation, []string) (*Template, func() error, error) {
+func NewTemplate(Installation, string, []string) (*Template, func() error, error) {
 	return nil, nil, errPlatform
 }
 

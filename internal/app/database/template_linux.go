@@ -19,15 +19,12 @@ import (
 )
 
 // NewTemplate returns a template whose directory of data does not exist yet, and a function that removes it with the
-// directories of its servers.
-func NewTemplate(i Installation, settings []string) (_ *Template, remove func() error, err error) {
-	t := &Template{Installation: i, Settings: settings}
+// directories of its servers. The library is the path of the servers' preload library.
+func NewTemplate(i Installation, library string, settings []string) (_ *Template, remove func() error, err error) {
+	t := &Template{Installation: i, Library: library, Settings: settings}
 	p := t.product()
 	if !slices.Contains(sql.Drivers(), p.driver) {
 		return nil, nil, fmt.Errorf("this build of holdfast has no %s client: set Servers to servers.Real()", i.Title())
-	}
-	if t.Library, err = p.library(); err != nil {
-		return nil, nil, err
 	}
 	if p.refusesRoot {
 		t.UID = unprivilegedUser()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -36,7 +37,11 @@ func (o *Options) CreateDatabase(s runner.Setting, notify func(string)) (remove 
 	if err != nil {
 		return nil, err
 	}
-	if o.Database, remove, err = database.NewTemplate(installation, settings); err != nil {
+	library, err := virtual.DatabaseLibrary(string(installation.Kind))
+	if err != nil {
+		return nil, err
+	}
+	if o.Database, remove, err = database.NewTemplate(installation, library, settings); err != nil {
 		return nil, err
 	}
 	result, isKept := m.load(o.Database.Data)
