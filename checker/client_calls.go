@@ -13,7 +13,7 @@ import (
 const (
 	// NeverExtends: no extend succeeded.
 	NeverExtends = "never-extends"
-	// NeverReleases: no release succeeded.
+	// NeverReleases: no release succeeded, or none of an inner hold.
 	NeverReleases = "never-releases"
 	// NeverValid: every lease was reported to have ended when it was granted.
 	NeverValid = "never-valid"
@@ -33,6 +33,8 @@ type lockCall struct {
 	// Op is the completion.
 	*history.Op
 	hold *facts.Acquisition
+	// isReentry is true if the hold is nested in another of its thread.
+	isReentry bool
 	// invoke and answer are the indices of the call's events, and Interval has their times.
 	invoke, answer int
 	facts.Interval
@@ -42,7 +44,7 @@ func (c lockCall) succeeded() bool { return c.Type == history.OK }
 
 // lockCalls returns the calls in the order of their completions.
 func (f evidence) lockCalls() (calls []lockCall) {
-	events, pending := f.History.Events, map[int]int{}
+	events, pending, reentries := f.History.Events, map[int]int{}, f.Reentries()
 	for i, e := range events {
 		if e.Op == nil || !slices.Contains([]string{history.Acquire, history.Extend, history.Release}, e.Op.F) {
 			continue
@@ -51,7 +53,8 @@ func (f evidence) lockCalls() (calls []lockCall) {
 			pending[e.Op.Process] = i
 		} else if hold := f.ByAcq[e.Op.Acq]; hold != nil && hold.Held() {
 			invoke := pending[e.Op.Process]
-			calls = append(calls, lockCall{e.Op, hold, invoke, i, facts.Interval{From: events[invoke].T, To: e.T}})
+			span := facts.Interval{From: events[invoke].T, To: e.T}
+			calls = append(calls, lockCall{e.Op, hold, reentries[hold], invoke, i, span})
 		}
 	}
 	return calls
@@ -94,7 +97,12 @@ var duties = []duty{{
 	},
 }, {
 	kind: NeverReleases, call: history.Release, failure: "failed",
-	isMet: func(_ evidence, c lockCall) bool { return c.succeeded() },
+	applies: func(_ evidence, c lockCall) bool { return !c.isReentry },
+	isMet:   func(_ evidence, c lockCall) bool { return c.succeeded() },
+}, {
+	kind: NeverReleases, call: history.Release, failure: "failed for an inner hold",
+	applies: func(_ evidence, c lockCall) bool { return c.isReentry },
+	isMet:   func(_ evidence, c lockCall) bool { return c.succeeded() },
 }}
 
 // uselessCalls finds the duties that a run never met. A single failure is an answer on the safe side, but a call

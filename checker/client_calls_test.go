@@ -30,6 +30,11 @@ func TestCallsMustWork(t *testing.T) {
 		return basicHistory(join(before, called(1, acquire, 1, granted), called(1+held, release, 1, answer),
 			called(21, acquire, 2, granted), called(21+held, release, 2, answer))...)
 	}
+	nested := func(answer completion) *history.History {
+		h := basicHistory(join(called(1, acquire, 1, ok), called(2, acquire, 2, ok), called(3, release, 2, answer),
+			called(4, acquire, 3, ok), called(5, release, 3, answer), called(6, release, 1, ok))...)
+		return with(h, func(h *history.Header) { h.Reentrant = true })
+	}
 	bug := func(name, kind string, h *history.History, call int) trial {
 		return trial{name: name, history: h, want: Violation, kind: kind, ops: []int{call, call + 1}, count: 1}
 	}
@@ -47,6 +52,8 @@ func TestCallsMustWork(t *testing.T) {
 		sound("the end moves", extends(okUntil(11), okUntil(11), okUntil(15))),
 		bug("no release succeeds", NeverReleases, releases(ok, fail, 1), 2),
 		bug("no permit is released", NeverReleases, with(releases(ok, fail, 1), permits(2)), 2),
+		bug("no inner hold is released", NeverReleases, nested(fail), 4),
+		sound("inner holds are released", nested(ok)),
 		sound("releases after the lease", releases(ok, fail, 11)),
 		sound("releases during a fault", releases(ok, fail, 1, hit(0, 1, history.Start, "stall", "n1"))),
 		bug("every lease has ended", NeverValid, releases(okUntil(0), ok, 1), 0),

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -9,7 +10,8 @@ import (
 
 // The kinds that only a strict run can show; see [history.Header.Strict].
 const (
-	// YesAfterError: a release or an extend succeeded although each of its commands got an error.
+	// YesAfterError: a release or an extend succeeded although the server, or a majority of the nodes, only
+	// returned errors.
 	YesAfterError = "yes-after-error"
 	// NoButExtended: an extend failed although a quorum had extended the lease.
 	NoButExtended = "no-but-extended"
@@ -37,26 +39,34 @@ func (f evidence) strictAnswers() (found []Found) {
 	return found
 }
 
-// yesAfterError finds a success that no server has confirmed. A lock may finish the call in the background.
+// yesAfterError finds a success that no quorum has confirmed. A lock may finish the call in the background.
 func (f evidence) yesAfterError(c lockCall) (Found, bool) {
 	h := &f.History.Header
 	if !c.succeeded() || c.F == history.Acquire || c.F == history.Release && h.SilentRelease {
 		return Found{}, false
 	}
-	reply := ""
+	asked, confirmed, errorReply := map[string]bool{}, map[string]bool{}, ""
 	for _, e := range f.History.Events[c.invoke:] {
 		isNextCall := e.T > c.To && e.Op != nil && e.Op.Client == c.Client && e.Op.Type == history.Invoke
 		if isNextCall {
 			break
 		}
-		if e.Server != nil && e.Server.Client == c.Client {
-			if reply = e.Server.Reply; !facts.IsError(reply) {
-				return Found{}, false
-			}
+		if e.Server == nil || e.Server.Client != c.Client {
+			continue
+		}
+		asked[e.Server.Node] = true
+		if facts.IsError(e.Server.Reply) {
+			errorReply = e.Server.Reply
+		} else {
+			confirmed[e.Server.Node] = true
 		}
 	}
-	return f.wrongAnswer(YesAfterError, c, "%s's %s reported success at %s, but each of its commands got an error: %s.",
-		c.Client, c.F, f.At(c.To), reply), reply != ""
+	failed, commands := len(asked)-len(confirmed), "commands"
+	if len(confirmed) > 0 {
+		commands = fmt.Sprintf("commands to %d of %d nodes", failed, h.Nodes)
+	}
+	return f.wrongAnswer(YesAfterError, c, "%s's %s reported success at %s, but each of its %s got an error: %s.",
+		c.Client, c.F, f.At(c.To), commands, errorReply), failed >= f.Quorum() && len(confirmed) < f.Quorum()
 }
 
 // noButExtended finds an extend that needs more than a majority.

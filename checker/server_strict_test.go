@@ -32,6 +32,19 @@ func TestStrictAnswers(t *testing.T) {
 		return strict(three(join(
 			votedCall(1, 1.1, history.Acquire, ok, "n1", "n2", "n3"), votedCall(2, done, history.Extend, answer, nodes...))...))
 	}
+	releasedWithErrors := func(failing ...string) *history.History {
+		nodes := []string{"n1", "n2", "n3"}
+		events := join(votedCall(1, 1.1, history.Acquire, ok, nodes...), invoke(2, "c1", history.Release, 1))
+		for _, node := range nodes {
+			if slices.Contains(failing, node) {
+				events = append(events, replied(server(2, node, "c1", "EVAL", "c1#1", 9), "ERR no"))
+			} else {
+				events = append(events, gone(2, node, "c1", "EVAL"))
+			}
+		}
+		h := strict(three(join(events, ok(2.1, "c1", history.Release, 1))...))
+		return with(h, func(h *history.Header) { h.TTL *= 8 }) // The run ends before a kept token counts.
+	}
 	paused := func(lastVote float64) *history.History {
 		events := join(invoke(1, "c1", history.Acquire, 1),
 			server(1, "n1", "c1", "SET", "c1#1", 10), server(1, "n2", "c1", "SET", "c1#1", 10),
@@ -47,6 +60,9 @@ func TestStrictAnswers(t *testing.T) {
 		{name: "a silent release", history: silent(strict(refusedRelease(ok))), want: Pass},
 		{name: "a retry in the background", history: strict(refusedRelease(ok, gone(3, "n1", "c1", "EVAL"))), want: Pass},
 		{name: "a run that is not strict", history: refusedRelease(ok), want: Pass},
+		{name: "errors from a minority", history: releasedWithErrors("n1"), want: Pass},
+		{name: "errors from a majority", history: releasedWithErrors("n1", "n2"),
+			want: Violation, kind: YesAfterError, ops: []int{5, 9}},
 		{name: "a majority is not enough", history: extended(2.1, info, "n1", "n2"),
 			want: Violation, kind: NoButExtended, ops: []int{5, 8}},
 		{name: "a minority is not enough", history: extended(2.1, info, "n1"), want: Pass},

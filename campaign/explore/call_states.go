@@ -24,18 +24,25 @@ type callState struct {
 	name string
 	// ofHolder leaves out the acquire, ofAcquire the other calls, and ofQuorum the locks on one node.
 	ofHolder, ofAcquire, ofQuorum bool
+	// ofTimed leaves out the locks that do not know when their lease ends.
+	ofTimed bool
 	// outwaits is set if the library must wait for longer than a lease, which then has to be short.
 	outwaits bool
 	arrange  func(triedCall)
 }
 
 // callStates is the table of states, for every shape of lock. A holder is paused inside its call, after it has last
-// checked its lease, so one that knows when its lease ends is late too.
+// checked its lease, so one that knows when its lease ends is late too. Its library may check the lease once more
+// after the pause, so its requests are also delayed.
 var callStates = []callState{
 	{name: "while the lock is held", arrange: func(c triedCall) { c.addRivals(0.1, 0.1) }},
 	{name: "after the lease has expired", ofHolder: true, arrange: triedCall.outliveLease},
 	{name: "while another has the lock", ofHolder: true, arrange: func(c triedCall) {
 		c.outliveLease()
+		c.addRivals(1.3, 0.8)
+	}},
+	{name: "that arrives while another has the lock", ofHolder: true, ofTimed: true, arrange: func(c triedCall) {
+		c.delayRequests()
 		c.addRivals(1.3, 0.8)
 	}},
 	{name: "after another has had the lock", ofHolder: true, arrange: func(c triedCall) {
@@ -58,6 +65,15 @@ func (c triedCall) inject(f nemesis.Fault, ttls float64) {
 func (c triedCall) outliveLease() {
 	c.inject(nemesis.Pause{Client: cluster.ClientName(1)}, 1.5)
 	c.Length, c.Workload.Think = nemesis.TTLs(2), nemesis.TTLs(0.1) // c1 returns while a rival may still work
+}
+
+// delayRequests makes the call's first request to each node arrive after the lease.
+func (c triedCall) delayRequests() {
+	client := cluster.ClientName(1)
+	for _, node := range c.nodes {
+		c.inject(nemesis.Strike{Client: client, Node: node, Deed: cluster.DelayRequest, By: nemesis.TTLs(1.5)}, 0)
+	}
+	c.Length = nemesis.TTLs(2)
 }
 
 // addRivals fills the lock with clients of which the last starts at start, and which work for hold. Both are in TTLs.
@@ -102,10 +118,12 @@ func (x *searcher) callPlans() (plans []plan) {
 	if slices.Contains(lock.Abilities, impl.AbilityExtend) || slices.Contains(lock.Abilities, impl.AbilityExtendFor) {
 		calls = append(calls, history.Extend)
 	}
+	isTimed := slices.Contains(lock.Abilities, impl.AbilityUntil)
 	for _, state := range callStates {
+		isOtherLock := state.ofQuorum && x.voters() < 2 || state.ofTimed && !isTimed
 		for _, op := range calls {
 			isOtherCall := state.ofHolder && op == history.Acquire || state.ofAcquire && op != history.Acquire
-			if isOtherCall || state.ofQuorum && x.voters() < 2 {
+			if isOtherCall || isOtherLock {
 				continue
 			}
 			plans = append(plans, x.callPlan(op, state, ""))

@@ -62,7 +62,7 @@ func withAcquire(spec impl.Spec, acquire func(context.Context, impl.Lock) (impl.
 }
 
 func TestDirectedPlansAccuseNoSoundLock(t *testing.T) {
-	for name, states := range map[string]int{"reference": 12, "redsync": 22, "semaphore": 7} {
+	for name, states := range map[string]int{"reference": 14, "redsync": 24, "semaphore": 7} {
 		if f := directed(t, specOf(t, name), ""); len(f.Groups) > 0 || f.calls.States != states {
 			t.Errorf("%s: %d states were tried, want %d; found %s", name, f.calls.States, states, titles(f))
 		}
