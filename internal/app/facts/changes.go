@@ -111,11 +111,20 @@ func tableKey(table string) trace.Key {
 	return trace.Key{Name: pattern, Pattern: pattern, Shown: "a table row"}
 }
 
+// keepsRows reports whether an upsert has left its rows as they were. MySQL has no WHERE for an upsert, so a refused
+// one assigns the old values, and the server reports that as an update.
+func keepsRows(e *trace.Event) bool {
+	differs := func(row trace.Row) bool {
+		return row.Change != trace.Updated || slices.ContainsFunc(row.Columns, trace.Column.Changed)
+	}
+	return e.Does(trace.Add) && len(e.Rows) > 0 && !slices.ContainsFunc(e.Rows, differs)
+}
+
 func rowChanges(t *trace.Trace) (all []*change) {
 	names := rowNames{}
 	for i := range t.Events {
 		e := &t.Events[i]
-		if !e.Kind.IsSQL() {
+		if !e.Kind.IsSQL() || keepsRows(e) {
 			continue
 		}
 		base := change{Event: e, event: i, at: e.End(), store: LeaseRow}

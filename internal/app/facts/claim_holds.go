@@ -252,12 +252,13 @@ func (f *Facts) addClaimRequest(event int, claim *Claim, holds []*Hold) {
 		}
 	}
 	isHolders := claim.tends(e) && (!claim.asks(e) || (own != nil && e.At <= own.stands))
+	changesNothing := len(e.Written) == 0 || keepsRows(e)
 	switch {
 	case isHolders:
 		if own != nil && !f.IsChecked(event) && !changesOtherTable(e, own.claim.object) {
 			f.locks[event] = own.Key
 		}
-	case rival != nil && e.Answered != 0 && len(e.Written) == 0 && !f.leadsToClaim(event, claim, rival):
+	case rival != nil && e.Answered != 0 && changesNothing && !f.leadsToClaim(event, claim, rival):
 		f.locks[event], f.Refused = rival.Key, append(f.Refused, event)
 	case !slices.Contains(claim.Queries, stepOf(e)):
 		f.locks[event] = claim.Key

@@ -72,7 +72,7 @@ func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
 }
 
 func isRefusedWrite(e *trace.Event) bool {
-	return e.Kind.IsSQL() && e.Works() && e.Answered != 0 && (e.NoEffect || e.Got(trace.Unchanged))
+	return e.Kind.IsSQL() && e.Works() && e.Answered != 0 && (e.NoEffect || e.Got(trace.Unchanged) || keepsRows(e))
 }
 
 func (l *claimLearner) addRefusals(t *trace.Trace) {
