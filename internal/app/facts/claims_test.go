@@ -14,7 +14,7 @@ func TestClaims(t *testing.T) {
 	textcase.Check(t, "testdata/claims", textcase.Views{
 		"claims": storeViews["claims"], "refusals": storeViews["refusals"], "leases": showLeases,
 		"loss": showProofsOfLoss, "takeover": showTakeover, "work": showWorkingRequests, "sweeps": showSweeps,
-		"delayed": showDelayedSweep, "endangers": showEndangering, "spans": showSpans,
+		"delayed": showDelayedSweep, "endangers": showEndangering, "spans": showSpans, "looks": showLooks,
 	})
 }
 
@@ -31,6 +31,12 @@ func showSpans(f *facts.Facts) (lines []string) {
 }
 
 func showWorkingRequests(f *facts.Facts) []string { return listRequests(f, "work", f.IsWork) }
+
+func showLooks(f *facts.Facts) []string {
+	unrelated := f.UnrelatedRequests()
+	looks := listRequests(f, "look", func(event int) bool { return f.HoldAfterLook(event) != nil })
+	return append(looks, listRequests(f, "unrelated", func(event int) bool { return unrelated[event] })...)
+}
 
 func showSweeps(f *facts.Facts) (lines []string) {
 	for _, s := range f.Sweeps() {

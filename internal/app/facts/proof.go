@@ -140,6 +140,20 @@ func (f *Facts) leadsToAcquire(request int, h *Hold) bool {
 	return f.SameShape(request, h.Acquire) || (isPrompt && f.SameShape(request, look))
 }
 
+// HoldAfterLook returns the hold that a worker acquires right after a request that has only read its lock, or nil. A
+// query that locks the row of a claim is more than a look.
+func (f *Facts) HoldAfterLook(request int) *Hold {
+	e := &f.Events[request]
+	if e.Write || e.Does(trace.Lock) {
+		return nil
+	}
+	return f.FindHold(func(h *Hold) bool {
+		claim := f.ClaimOf(h)
+		readsLock := h.Key == f.LockAt(request) || claim.asks(e)
+		return readsLock && f.PreviousRequest(h.Acquire) == e
+	})
+}
+
 // isAttempt reports whether a refused request is one with which its worker asks for the lock of a hold, and not
 // a later question about the lock's owner.
 func (f *Facts) isAttempt(request int, h *Hold) bool {

@@ -175,5 +175,14 @@ func (f *Facts) UnrelatedRequests() map[int]bool {
 			delete(unrelated, a.Event)
 		}
 	}
+	// The query that decides about a claim counts as a read of data, but is as relevant as the lock.
+	for _, claim := range f.Profile.Claims {
+		isRelated := !f.Profile.isUnrelated(claim.Key)
+		for i := range f.Events {
+			if isRelated && claim.asks(&f.Events[i]) {
+				delete(unrelated, i)
+			}
+		}
+	}
 	return unrelated
 }

@@ -357,7 +357,7 @@ func (p point) isWaiting() bool {
 //   - finds the lock free before the worker acquires it.
 func (p point) racesOutsideLock() bool {
 	readsData := !p.holdsLease() && p.IsChecked(p.event) && !p.request().Works()
-	return readsData || (p.releases() && p.precedesUnlockedWrite()) || p.looksBeforeAcquire()
+	return readsData || (p.releases() && p.precedesUnlockedWrite()) || p.HoldAfterLook(p.event) != nil
 }
 
 // precedesUnlockedWrite reports whether the worker's next use of the invariant's data is a write without a lease.

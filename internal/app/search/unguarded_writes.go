@@ -35,11 +35,12 @@ func pauseUnlockedWrite(n *planner, o *outcome) []plan.Plan {
 //	w2                 acquires  reads  checks the lock  ... paused ...  writes
 func resumeBeforeRivalWrites(n *planner, o *outcome) []plan.Plan {
 	look, pause := o.struckPoint(), o.plan.Last()
-	if !look.looksBeforeAcquire() {
+	own := look.HoldAfterLook(look.event)
+	if own == nil {
 		return nil
 	}
 	rival := look.FindHold(func(h *facts.Hold) bool {
-		return h.Key == look.LockAt(look.event) && h.Acquire > look.event && h.Ending == facts.Released
+		return h.Key == own.Key && h.Acquire > look.event && h.Ending == facts.Released
 	})
 	if rival == nil || rival.Worker == look.request().Worker {
 		return nil
@@ -65,13 +66,6 @@ func (p point) nextGuardedWrite(worker int) (_ point, ok bool) {
 		}
 	}
 	return point{}, false
-}
-
-// looksBeforeAcquire reports whether the request reads a lock that the worker's next request takes.
-func (p point) looksBeforeAcquire() bool {
-	return !p.request().Write && p.AnyHold(func(h *facts.Hold) bool {
-		return h.Key == p.LockAt(p.event) && p.PreviousRequest(h.Acquire) == p.request()
-	})
 }
 
 // rivalsTurn returns how long a rival may need to ask for a lock of the point's run, work, and release it.
