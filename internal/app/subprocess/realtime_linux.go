@@ -186,7 +186,7 @@ func forward(c *runner.Client, pid int, relays []relay, notifications int, answe
 		}
 		time.Sleep(exchange)
 	}
-	return 0, errors.New("it has not ended after 2 minutes")
+	return 0, fmt.Errorf("it has not ended after 2 minutes or %d requests", maxPolls)
 }
 
 // shellStatus returns the exit status as a shell reports it.
