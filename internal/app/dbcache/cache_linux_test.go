@@ -68,7 +68,8 @@ func (p *project) migrate(steps ...string) error {
 			v = versionOf(info)
 		}
 		if kind != "edit" {
-			names := hashNames(listNames(path))
+			entries, _ := listEntries(path)
+			names := hashNames(entries)
 			fmt.Fprintf(&list, "%s %d %d %d %s/./%s\x00", kind, v.Inode, v.Changed, names, m.dir, path)
 		}
 		if kind == "edit" || kind == written {
@@ -135,6 +136,9 @@ func TestAChangeOfWhatWasUsedIsNamed(t *testing.T) {
 		"the seed has changed":                           func(p *project) { p.migration.Conditions["the seed"] = "2" },
 		"the environment variable TENANT has changed":    func(p *project) { p.Setenv("TENANT", "") },
 		"the environment variable CI_JOB_ID has changed": func(p *project) { p.Setenv("CI_JOB_ID", "x") },
+		"v2 has changed": func(p *project) {
+			check(p.T, errors.Join(os.Remove("v2/x"), os.Mkdir("v2/x", 0o700)))
+		},
 		"current has changed": func(p *project) {
 			check(p.T, errors.Join(os.Remove("current"), os.Symlink("v2", "current")))
 		},
@@ -144,7 +148,7 @@ func TestAChangeOfWhatWasUsedIsNamed(t *testing.T) {
 			p := newProject(t)
 			p.migration.Conditions = map[string]string{"the seed": "1"}
 			check(t, p.migrate("L app/migrations", "R app/migrations/1.sql", "E app/views.py", "R .env", "E current",
-				"E static/a.css", "W static/a.css", "R static/a.css", "W app.log", "L .npm/_logs"))
+				"E static/a.css", "W static/a.css", "R static/a.css", "W app.log", "L .npm/_logs", "L v2"))
 			change(p)
 			p.want(want)
 		})

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -41,15 +42,17 @@ type fileState struct {
 	Content string `json:",omitempty"`
 	// Target is a hash of where the path leads, if it has symbolic links.
 	Target string `json:",omitempty"`
-	// Names has the entries of a directory if it IsListed.
+	// Names has the entries of a directory if it IsListed, and Types a letter for the type of each.
 	IsListed bool     `json:",omitempty"`
 	Names    []string `json:",omitempty"`
+	Types    string   `json:",omitempty"`
 	// Version, if not zero, saves reading a file that still has it.
 	Version version `json:",omitzero"`
 }
 
 func (s fileState) equals(other fileState) bool {
-	return s.Content == other.Content && s.Target == other.Target && slices.Equal(s.Names, other.Names)
+	hasSameEntries := slices.Equal(s.Names, other.Names) && s.Types == other.Types
+	return s.Content == other.Content && s.Target == other.Target && hasSameEntries
 }
 
 // isUntouched is like equals, but also reveals an edit that has been undone.
@@ -94,7 +97,7 @@ func (f files) state(path string, known fileState) fileState {
 	s.Content, s.Version = info.Mode().Type().String(), versionOf(info)
 	switch {
 	case info.IsDir() && s.IsListed:
-		s.Names = listNames(path)
+		s.Names, s.Types = listEntries(path)
 	case !info.Mode().IsRegular():
 	case s.Version == known.Version:
 		s.Content = known.Content
@@ -107,14 +110,17 @@ func (f files) state(path string, known fileState) fileState {
 	return s
 }
 
-func listNames(dir string) (names []string) {
+// listEntries returns what a listing shows. A program may skip an entry for its type, without ever examining it.
+func listEntries(dir string) (names []string, types string) {
 	entries, _ := os.ReadDir(dir) // a migration finds as few
+	var letters strings.Builder
 	for _, entry := range entries {
 		if entry.Name() != bytecodeDir {
 			names = append(names, entry.Name())
+			letters.WriteByte(entry.Type().String()[0])
 		}
 	}
-	return names
+	return names, letters.String()
 }
 
 // hashNames is hash_names of adapter/virtual/library/inputs.c.
