@@ -43,6 +43,11 @@ var patterns = []struct {
 		hasAny(secretNameHints...),
 		regexp.MustCompile(`(?i)` + secretName + `\\?["']?[ \t]*(?:=>|[:=])[ \t]*` + value),
 	},
+	// A variable of the environment or of a shell, as env and sh -x print it
+	{
+		hasAny("token="),
+		regexp.MustCompile(`TOKEN=` + value),
+	},
 	// CREATE USER in PostgreSQL and MySQL
 	{
 		hasAny("password", "identified"),

@@ -8,6 +8,7 @@ import (
 var shapes = []string{
 	"no connection to redis://app:hunter2@db:6379", "rediss://:hunter2@db", "redis://hunter2@db", "redis://u:hun/t@er2@db/0",
 	`{"url":"redis:\/\/:hunter2@db"}`, "redis://db?db=1&password=hunter2", "https://h/x?token=hunter2", "https://hunter2@h/x",
+	"+ TOKEN=hunter2", "export LOGIN_TOKEN='hunter2'",
 	"dial app:hunter2@db:6379", "app:hunter2@tcp(db)/x", "redis://a:hunter2@h1,redis://b:hunter2@h2",
 	"password=hunter2", "host=db password='a hunter2' user=x", "db:6379,password=hunter2,ssl=true", "Server=x;Pwd=hunter2;",
 	`{"password": "hun\"ter2"}`, `"{\"password\":\"hunter2\"}"`, "{'password': b'hunter2'}", ":password => \"hunter2\"", "Password:hunter2",
