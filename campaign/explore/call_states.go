@@ -22,30 +22,34 @@ type triedCall struct {
 // callState is a state in which a call is tried.
 type callState struct {
 	name string
-	// ofHolder leaves out the acquire, ofAcquire the other calls, and ofQuorum the locks on one node.
-	ofHolder, ofAcquire, ofQuorum bool
-	// ofTimed leaves out the locks that do not know when their lease ends.
-	ofTimed bool
+	// calls are the calls that can be in the state. Nil means all.
+	calls []string
+	// ofQuorum leaves out the locks on one node, and ofTimed those that do not know when their lease ends.
+	ofQuorum, ofTimed bool
 	// outwaits is set if the library must wait for longer than a lease, which then has to be short.
 	outwaits bool
 	arrange  func(triedCall)
 }
+
+var (
+	holderCalls = []string{history.Release, history.Extend}
+	acquireCall = []string{history.Acquire}
+	extendCall  = []string{history.Extend}
+)
 
 // callStates is the table of states, for every shape of lock. A holder is paused inside its call, after it has last
 // checked its lease, so one that knows when its lease ends is late too. Its library may check the lease once more
 // after the pause, so its requests are also delayed.
 var callStates = []callState{
 	{name: "while the lock is held", arrange: func(c triedCall) { c.addRivals(0.1, 0.1) }},
-	{name: "after the lease has expired", ofHolder: true, arrange: triedCall.outliveLease},
-	{name: "while another has the lock", ofHolder: true, arrange: func(c triedCall) {
+	{name: "beyond the first lease", calls: extendCall, arrange: triedCall.keepExtending},
+	{name: "after the lease has expired", calls: holderCalls, arrange: triedCall.outliveLease},
+	{name: "while another has the lock", calls: holderCalls, arrange: func(c triedCall) {
 		c.outliveLease()
 		c.addRivals(1.3, 0.8)
 	}},
-	{name: "that arrives while another has the lock", ofHolder: true, ofTimed: true, arrange: func(c triedCall) {
-		c.delayRequests()
-		c.addRivals(1.3, 0.8)
-	}},
-	{name: "after another has had the lock", ofHolder: true, arrange: func(c triedCall) {
+	{name: "that arrives while another has the lock", calls: holderCalls, ofTimed: true, arrange: triedCall.arriveLate},
+	{name: "after another has had the lock", calls: holderCalls, arrange: func(c triedCall) {
 		c.outliveLease()
 		c.addRivals(1.3, 0.1)
 	}},
@@ -53,7 +57,7 @@ var callStates = []callState{
 	{name: "without a minority", ofQuorum: true, arrange: func(c triedCall) { c.fail((len(c.nodes) - 1) / 2) }},
 	{name: "without a majority", ofQuorum: true, arrange: func(c triedCall) { c.fail(len(c.nodes)/2 + 1) }},
 	{name: "with replies after the lease", ofQuorum: true, outwaits: true, arrange: triedCall.delayReplies},
-	{name: "with a pause between the votes", ofAcquire: true, ofQuorum: true, arrange: triedCall.pauseBeforeLastVote},
+	{name: "with a pause between the votes", calls: acquireCall, ofQuorum: true, arrange: triedCall.pauseVoting},
 }
 
 // inject starts a fault of so many TTLs as the call begins.
@@ -62,18 +66,26 @@ func (c triedCall) inject(f nemesis.Fault, ttls float64) {
 	c.Nemesis = append(c.Nemesis, nemesis.Step{When: when, Fault: f, For: nemesis.TTLs(ttls)})
 }
 
+// keepExtending lets a rival ask when only the extensions can keep it out. A lock may limit them, so there are few.
+func (c triedCall) keepExtending() {
+	c.Length = nemesis.TTLs(1.5)
+	c.Workload.Hold, c.Workload.Extend = nemesis.TTLs(1.4), nemesis.TTLs(0.4)
+	c.addRivals(1.1, 0.2)
+}
+
 func (c triedCall) outliveLease() {
 	c.inject(nemesis.Pause{Client: cluster.ClientName(1)}, 1.5)
 	c.Length, c.Workload.Think = nemesis.TTLs(2), nemesis.TTLs(0.1) // c1 returns while a rival may still work
 }
 
-// delayRequests makes the call's first request to each node arrive after the lease.
-func (c triedCall) delayRequests() {
+// arriveLate makes the call's first request to each node arrive during a rival's hold.
+func (c triedCall) arriveLate() {
 	client := cluster.ClientName(1)
 	for _, node := range c.nodes {
 		c.inject(nemesis.Strike{Client: client, Node: node, Deed: cluster.DelayRequest, By: nemesis.TTLs(1.5)}, 0)
 	}
 	c.Length = nemesis.TTLs(2)
+	c.addRivals(1.3, 0.8)
 }
 
 // addRivals fills the lock with clients of which the last starts at start, and which work for hold. Both are in TTLs.
@@ -98,12 +110,13 @@ func (c triedCall) fail(n int) {
 // delayReplies delays the reply of the last node beyond the lease. The others have voted at once.
 func (c triedCall) delayReplies() {
 	last := c.nodes[len(c.nodes)-1]
-	c.inject(nemesis.Strike{Client: cluster.ClientName(1), Node: last, Deed: cluster.DelayReply, By: nemesis.TTLs(1.2)}, 0)
+	delay := nemesis.Strike{Client: cluster.ClientName(1), Node: last, Deed: cluster.DelayReply, By: nemesis.TTLs(1.2)}
+	c.inject(delay, 0)
 	c.Length = nemesis.TTLs(2)
 }
 
-// pauseBeforeLastVote lets the earlier votes expire, also if the nodes time out long before the lease ends.
-func (c triedCall) pauseBeforeLastVote() {
+// pauseVoting lets the earlier votes expire, also if the nodes time out long before the lease ends.
+func (c triedCall) pauseVoting() {
 	client := cluster.ClientName(1)
 	when := nemesis.Trigger{Command: nemesis.AnyCommand, Node: c.nodes[len(c.nodes)-2], Client: client, Nth: 1}
 	pause := nemesis.Step{When: when, Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(1.2)}
@@ -122,7 +135,7 @@ func (x *searcher) callPlans() (plans []plan) {
 	for _, state := range callStates {
 		isOtherLock := state.ofQuorum && x.voters() < 2 || state.ofTimed && !isTimed
 		for _, op := range calls {
-			isOtherCall := state.ofHolder && op == history.Acquire || state.ofAcquire && op != history.Acquire
+			isOtherCall := state.calls != nil && !slices.Contains(state.calls, op)
 			if isOtherCall || isOtherLock {
 				continue
 			}

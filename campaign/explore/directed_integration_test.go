@@ -61,8 +61,13 @@ func withAcquire(spec impl.Spec, acquire func(context.Context, impl.Lock) (impl.
 	return spec
 }
 
+// idleExtender is a lease whose Extend reports success and does nothing.
+type idleExtender struct{ impl.Lease }
+
+func (idleExtender) Extend(context.Context) error { return nil }
+
 func TestDirectedPlansAccuseNoSoundLock(t *testing.T) {
-	for name, states := range map[string]int{"reference": 14, "redsync": 24, "semaphore": 7} {
+	for name, states := range map[string]int{"reference": 15, "redsync": 25, "semaphore": 7} {
 		if f := directed(t, specOf(t, name), ""); len(f.Groups) > 0 || f.calls.States != states {
 			t.Errorf("%s: %d states were tried, want %d; found %s", name, f.calls.States, states, titles(f))
 		}
@@ -74,6 +79,13 @@ func TestDirectedPlansFindTheirBugs(t *testing.T) {
 	undeclared.UncheckedRelease, overstated.Drift = false, 0.05
 	patient := withAcquire(specOf(t, "pubsub"), func(ctx context.Context, lock impl.Lock) (impl.Lease, error) {
 		return lock.Acquire(context.WithoutCancel(ctx))
+	})
+	idle := withAcquire(specOf(t, "redislock"), func(ctx context.Context, lock impl.Lock) (impl.Lease, error) {
+		lease, err := lock.Acquire(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return idleExtender{lease}, nil
 	})
 	wholeSeconds := specOf(t, "redislock")
 	build := wholeSeconds.New
@@ -95,6 +107,7 @@ func TestDirectedPlansFindTheirBugs(t *testing.T) {
 		{specOf(t, "basic"), "a thread that outlives", "broken"},
 		{specOf(t, "reentrant"), "a re-entry late", "broken"},
 		{specOf(t, "rueidislock"), "clocks that are behind", "broken"},
+		{idle, "beyond the first lease", "broken"},
 		{patient, "a short deadline", "late-return"},
 		{wholeSeconds, "a TTL of", "broken"},
 	} {
