@@ -35,7 +35,7 @@ func TestAutoThresholdBaselineAndShards(t *testing.T) {
 		t.Errorf("with the baseline:\n%s", out)
 	}
 	quick := gate(reports.ExitExpected, "--baseline", "known.json", "--quick")
-	if !strings.Contains(quick, "tried in 12 states") || !strings.Contains(quick, "most scenarios") || strings.Contains(quick, "VANISHED") {
+	if !strings.Contains(quick, "tried in 13 states") || !strings.Contains(quick, "most scenarios") || strings.Contains(quick, "VANISHED") {
 		t.Errorf("the quick gate:\n%s", quick)
 	}
 }
