@@ -62,11 +62,13 @@ func (f evidence) yesAfterError(c lockCall) (Found, bool) {
 		}
 	}
 	failed, commands := len(asked)-len(confirmed), "commands"
+	isUnconfirmed := failed > 0 // a lock may stop at its first error
 	if len(confirmed) > 0 {
 		commands = fmt.Sprintf("commands to %d of %d nodes", failed, h.Nodes)
+		isUnconfirmed = failed >= f.Quorum() && len(confirmed) < f.Quorum()
 	}
 	return f.wrongAnswer(YesAfterError, c, "%s's %s reported success at %s, but each of its %s got an error: %s.",
-		c.Client, c.F, f.At(c.To), commands, errorReply), failed >= f.Quorum() && len(confirmed) < f.Quorum()
+		c.Client, c.F, f.At(c.To), commands, errorReply), isUnconfirmed
 }
 
 // noButExtended finds an extend that needs more than a majority.

@@ -45,6 +45,9 @@ func TestStrictAnswers(t *testing.T) {
 		h := strict(three(join(events, ok(2.1, "c1", history.Release, 1))...))
 		return with(h, func(h *history.Header) { h.TTL *= 8 }) // The run ends before a kept token counts.
 	}
+	stoppedAtError := strict(three(join(votedCall(1, 1.1, history.Acquire, ok, "n1", "n2", "n3"),
+		invoke(2, "c1", history.Extend, 1), replied(server(2, "n1", "c1", "EVAL", "c1#1", 9), "ERR no"),
+		ok(2.1, "c1", history.Extend, 1))...))
 	paused := func(lastVote float64) *history.History {
 		events := join(invoke(1, "c1", history.Acquire, 1),
 			server(1, "n1", "c1", "SET", "c1#1", 10), server(1, "n2", "c1", "SET", "c1#1", 10),
@@ -63,6 +66,8 @@ func TestStrictAnswers(t *testing.T) {
 		{name: "errors from a minority", history: releasedWithErrors("n1"), want: Pass},
 		{name: "errors from a majority", history: releasedWithErrors("n1", "n2"),
 			want: Violation, kind: YesAfterError, ops: []int{5, 9}},
+		{name: "a success after the first error", history: stoppedAtError,
+			want: Violation, kind: YesAfterError, ops: []int{5, 7}},
 		{name: "a majority is not enough", history: extended(2.1, info, "n1", "n2"),
 			want: Violation, kind: NoButExtended, ops: []int{5, 8}},
 		{name: "a minority is not enough", history: extended(2.1, info, "n1"), want: Pass},
