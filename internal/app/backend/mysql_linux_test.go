@@ -192,8 +192,18 @@ func TestManagedMySQL(t *testing.T) {
 			t.Run("runs repeat", func(t *testing.T) { testMySQLRepeats(t, n) })
 			t.Run("rows", func(t *testing.T) { testMySQLRows(t, n) })
 			t.Run("obstacles", func(t *testing.T) { testMySQLObstacles(t, n, server) })
+			if server == "MariaDB" {
+				t.Run("no wait for a latch seems too long", func(t *testing.T) { testLatchWatchdog(t, n) })
+			}
 		})
 	}
+}
+
+// testLatchWatchdog verifies that no two clocks of the server differ by as much as the wait at which InnoDB aborts.
+// The abort itself needs three threads at one latch, which a client cannot bring about.
+func testLatchWatchdog(t *testing.T, n *Network) {
+	const query = "SELECT @@innodb_fatal_semaphore_wait_threshold > UNIX_TIMESTAMP()"
+	wantMySQLResults(t, n, "shop", []step{{0, query, "0s 1"}})
 }
 
 func testMySQLReset(t *testing.T, n *Network) {

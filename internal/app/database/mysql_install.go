@@ -70,7 +70,8 @@ func firstUsableMySQL(programs []string) (Installation, error) {
 var reservedSettings = regexp.MustCompile(`^(loose_)?(skip_|enable_|disable_)?(` +
 	`\w*(dir|_path|_file)|socket|networking|bind_address|user|defaults\w*|grant_tables|plugin_load\w*|mysqlx\w*|` +
 	`thread_(handling|cache_size)|event_scheduler|log_(bin|error)|ssl\w*|tls\w*|require_secure_transport|` +
-	`(super_)?read_only|innodb_(read_only|stats_auto_recalc|force_recovery)|extra_port|admin_\w+|wsrep\w*)$`)
+	`(super_)?read_only|innodb_(read_only|stats_auto_recalc|force_recovery|fatal_semaphore_wait_threshold)|` +
+	`extra_port|admin_\w+|wsrep\w*)$`)
 
 var settingName = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 

@@ -42,8 +42,13 @@ var mysqlDefaults = []string{
 }
 
 var (
-	mariaDBOptions = []string{"innodb-log-file-size=8M", "aria-pagecache-buffer-size=1M", "skip-ssl"}
-	oracleOptions  = []string{
+	mariaDBOptions = []string{
+		"innodb-log-file-size=8M", "aria-pagecache-buffer-size=1M", "skip-ssl",
+		// The clock of background threads is years behind that of sessions. A session that queues for a latch behind
+		// such a thread takes the difference for the length of a hang, and would abort the server.
+		"innodb-fatal-semaphore-wait-threshold=4294967295",
+	}
+	oracleOptions = []string{
 		"innodb-redo-log-capacity=8M", "innodb-log-writer-threads=0", "innodb-log-buffer-size=4M", "skip-log-bin",
 		"loose-mysqlx=0", "tls-version=", "auto-generate-certs=0", "loose-sha256-password-auto-generate-rsa-keys=0",
 		"loose-caching-sha2-password-auto-generate-rsa-keys=0",
