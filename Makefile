@@ -5,8 +5,10 @@ GO ?= go
 export GOGC ?= 400
 # A program with the race detector sleeps for a second before it exits, and tests start hundreds.
 export GORACE ?= atexit_sleep_ms=20
-# Nothing here changes how packages are compiled, as -trimpath or CGO_ENABLED would. So the tests find
-# the packages that a plain "go run" or "go install" has built in the cache.
+# The README's commands share one build. Without cgo and debugging information, as in a release, it compiles sooner.
+QUICK_GOFLAGS ?= -gcflags=all=-dwarf=false
+demo install test: export GOFLAGS := $(strip $(shell $(GO) env GOFLAGS) $(QUICK_GOFLAGS))
+demo install test: export CGO_ENABLED ?= 0
 
 # The packages to test.
 PACKAGES ?= ./...
@@ -31,10 +33,16 @@ WITH_DOCKER = ./scripts/with-docker.sh sh -c './scripts/make-image.sh; exec "$$@
 endif
 
 .PHONY: test integration race realtime long long-afresh compile check vet lint api check-tools bench bench-searches mutants
-.PHONY: conditions screenshots site docs install-test-tools image build packages release clean help
+.PHONY: demo install conditions screenshots site docs install-test-tools image build packages release clean help
 
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
+
+demo: ## see a paused holder defeat five locks
+	$(GO) run -tags small ./cmd/holdfast run kleppmann-gc-pause
+
+install: ## the small program, in Go's directory for commands
+	$(GO) install -tags small ./cmd/holdfast
 
 test: ## the quick tests, which need only Go
 	@GO=$(GO) ./scripts/test-quick.sh '$(PACKAGES)'
