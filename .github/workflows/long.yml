@@ -24,3 +24,8 @@ jobs:
           python-version: "3.11"
       - uses: mamba-org/setup-micromamba@v2 # for the other versions of Redis, and Valkey
       - run: make long
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: long
+          path: _artifacts/long

@@ -117,7 +117,8 @@ func writeRecording(t *testing.T, name string, r recording) {
 // of real servers, and on the paths of this machine.
 func course(runs []storedRun) (steps []string) {
 	for _, run := range runs {
-		steps = append(steps, fmt.Sprintf("the run %s, broken: %v", run.Job.Plan, run.Trace.IsBroken()))
+		steps = append(steps, fmt.Sprintf("a run of %d workers, with the faults %v, broken: %v",
+			run.Job.Plan.Workers(), run.Job.Plan.Faults, run.Trace.IsBroken()))
 		for _, e := range run.Trace.Events {
 			if e.IsRequest() {
 				steps = append(steps, fmt.Sprintf("w%d at %q: %s, site %d, verb %d, outcome %d, write: %v",

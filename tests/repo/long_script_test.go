@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// loggingTest appends the name of its package to $LOG, and fails if that name is $FAILING.
-const loggingTest = `package p
+// loggingTests append a name such as a1 to $LOG. $FAILING names the test that fails, or the package whose TestMain does.
+const loggingTests = `package p
 
 import (
 	"os"
@@ -20,11 +20,21 @@ import (
 	"testing"
 )
 
-func TestLogs(t *testing.T) {
-	dir, _ := os.Getwd()
+var dir, _ = os.Getwd()
+
+func TestMain(m *testing.M) {
+	if m.Run() != 0 || filepath.Base(dir) == os.Getenv("FAILING") {
+		os.Exit(1)
+	}
+}
+
+func Test1(t *testing.T) { run(t, filepath.Base(dir)+"1") }
+func Test2(t *testing.T) { run(t, filepath.Base(dir)+"2") }
+
+func run(t *testing.T, name string) {
 	log, _ := os.OpenFile(os.Getenv("LOG"), os.O_APPEND|os.O_WRONLY, 0)
-	log.WriteString(filepath.Base(dir))
-	if filepath.Base(dir) == os.Getenv("FAILING") {
+	log.WriteString(name)
+	if name == os.Getenv("FAILING") {
 		t.Fail()
 	}
 }
@@ -34,23 +44,26 @@ func TestMakeLongResumes(t *testing.T) {
 	needs.Programs(t, "git")
 	const commit = "git add . && git -c user.name=t -c user.email=t@example.com commit -q --no-gpg-sign -m t"
 	const long = `"$SCRIPT" long ./...`
+	const all = "a1a2b1b2"
 	dir, log := t.TempDir(), filepath.Join(t.TempDir(), "log")
-	env := append(os.Environ(), "SOURCE="+loggingTest, "LOG="+log, "SCRIPT="+root+"/scripts/test-long.sh")
+	env := append(os.Environ(), "SOURCE="+loggingTests, "LOG="+log, "SCRIPT="+root+"/scripts/test-long.sh")
 	for _, step := range []struct {
 		name, script string
-		// ran has the names of the packages whose tests run.
+		// ran has the names of the tests that run.
 		ran   string
 		fails bool
 	}{
 		{name: "a clone with two packages", script: `git init -q && mkdir a b && echo _artifacts/ >.gitignore &&
 			printf 'module m\n' >go.mod && printf %s "$SOURCE" | tee a/p_test.go >b/p_test.go && ` + commit},
-		{name: "a failure stops no other package", script: "FAILING=a " + long, ran: "ab", fails: true},
-		{name: "only the failed package runs again", script: long, ran: "a"},
+		{name: "a failure stops no other package", script: "FAILING=a1 " + long, ran: all, fails: true},
+		{name: "only the failed test runs again", script: long, ran: "a1"},
 		{name: "nothing is left", script: long},
-		{name: "starting over", script: `"$SCRIPT" --forget && ` + long, ran: "ab"},
-		{name: "an uncommitted change", script: "echo >>a/p_test.go && " + long, ran: "ab"},
-		{name: "a new commit", script: commit + " && " + long, ran: "ab"},
-		{name: "a new file", script: "echo >new && " + long, ran: "ab"},
+		{name: "starting over", script: `"$SCRIPT" --forget && ` + long, ran: all},
+		{name: "a failure outside the tests", script: `"$SCRIPT" --forget && FAILING=b ` + long, ran: all, fails: true},
+		{name: "that whole package runs again", script: long, ran: "b1b2"},
+		{name: "an uncommitted change", script: "echo >>a/p_test.go && " + long, ran: all},
+		{name: "a new commit", script: commit + " && " + long, ran: all},
+		{name: "a new file", script: "echo >new && " + long, ran: all},
 		{name: "a pattern without packages", script: `mkdir c && "$SCRIPT" long ./c/...`, fails: true},
 	} {
 		if err := os.WriteFile(log, nil, 0o644); err != nil {
