@@ -35,6 +35,11 @@ for pattern in $patterns; do
 	esac
 done
 
+# The shim of a version manager takes longer than Python itself, and the tests start thousands.
+case $(command -v python3 || true) in
+*/shims/*) PATH=$(python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$PATH ;;
+esac
+
 status=0
 [ -z "$main" ] || packages=${main# } sh -c "$command" || status=$?
 [ -z "$tools" ] || (cd tools && packages=${tools# } sh -c "$command") || status=$?

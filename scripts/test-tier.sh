@@ -46,11 +46,6 @@ fi
 tests=$(sed -En 's/^func ((Test|Fuzz|Example)[[:alnum:]_]*)\(.*/\1/p' $tagged | sort -u | paste -sd '|' -)
 packages=$(printf '%s\n' "$tagged" | sed 's|/[^/]*$||' | sort -u)
 
-# The shim of a version manager takes longer than Python itself, and the tests start thousands.
-case $(command -v python3 || true) in
-*/shims/*) PATH=$(python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$PATH ;;
-esac
-
 # The test cache does not know of the programs and servers that these tests start.
 # shellcheck disable=SC2086 # a list of packages
 exec "$(dirname "$0")/go-test.sh" -tags "$tag" -vet=off -count=1 -timeout=60m -run "^($tests)\$" "$@" $packages

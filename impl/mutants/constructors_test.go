@@ -1,3 +1,5 @@
+//go:build integration
+
 package mutants_test
 
 //lint:file-ignore SA1019 old names are what it is about
