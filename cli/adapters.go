@@ -94,7 +94,7 @@ The files work without changes:
   %[4]s check-adapter %[2]s.yaml
   %[4]s run kleppmann-gc-pause --lock %[2]s.yaml
   %[3]s
-The test fails until you fix or accept its findings; its output shows how to accept them.
+If the test fails, fix its findings or accept them. Its output shows how to accept them.
 `, l.Install, name, start.Test, reports.Program())
 	return err
 }

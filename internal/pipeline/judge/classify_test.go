@@ -76,6 +76,32 @@ func TestKeyLostBeforeTheGrantArrives(t *testing.T) {
 	}
 }
 
+// A lock that deducts its round trip from a lease of 500µs grants it only if the network happens to be quick.
+func TestRefusalsAfterAGrant(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		ttl       time.Duration
+		isInvalid bool
+		exemption string
+	}{
+		{"a TTL that a round trip can outlast", 500 * time.Microsecond, true, "invalid-ttl"},
+		{"a TTL of zero, which the lock has replaced", time.Second, true, ""},
+		{"a valid TTL", time.Second, false, ""},
+	} {
+		header := history.Header{Nodes: 1, TTL: c.ttl, LivenessBound: time.Minute}
+		h := &history.History{Header: header, Events: []history.Event{
+			{T: 0, Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.Invoke, Lock: "a", Acq: 1}},
+			{T: 1, Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.OK, Lock: "a", Acq: 1}},
+		}}
+		found := []checker.Found{{Kind: checker.NoGrant}}
+		results := []checker.Result{{Name: checks.Liveness, Violations: found}}
+		judge.Classify(h, results, judge.Setup{InvalidTTL: c.isInvalid})
+		if got := found[0]; got.Exemption != c.exemption || (got.Severity == checks.Bug) != (c.exemption == "") {
+			t.Errorf("%s: got %s by %q, want the exemption %q", c.name, got.Severity, got.Exemption, c.exemption)
+		}
+	}
+}
+
 // A release that a healthy server rejects never works, while one without a reply may work next time.
 func TestRejectedRelease(t *testing.T) {
 	for reply, fix := range map[string]string{

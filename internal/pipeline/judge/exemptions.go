@@ -2,6 +2,7 @@ package judge
 
 import (
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -284,7 +285,9 @@ func followsFromInvalidTTL(v violation) bool {
 	case checks.Load, checks.Deadline:
 		return false
 	case checks.Liveness:
-		return v.Kind == checker.NoGrant && !v.granted()
+		// A lock that deducts its round trip from so short a lease grants it only now and then.
+		isShorterThanRoundTrip := v.History.Header.TTL < time.Millisecond
+		return v.Kind == checker.NoGrant && (!v.granted() || isShorterThanRoundTrip)
 	case checks.TTL:
 		return v.Kind != checker.NoTTL && v.Kind != checker.Gone
 	case checks.Exclusion, checks.Updates:
