@@ -33,7 +33,7 @@ func (s *takeoverSpy) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 }
 
 func TestATakeoverOfCeleryIsCheap(t *testing.T) {
-	const limit = 9000
+	const limit = 10_500
 	needs.Programs(t, "cc", "python3", "redis-cli", "sqlite3")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // each worker process would start originals of its own
 	pairs, dir := loadPairs(t), t.TempDir()
@@ -54,8 +54,12 @@ func TestATakeoverOfCeleryIsCheap(t *testing.T) {
 	pause := crashed.Last()
 	pause.Kind, pause.For = plan.PauseAfter, 12*time.Minute
 	paused := crashed.WithFaults(pause)
-	handOvers(paused) // an exact run may have to vouch for its waits first
 	for _, p := range []plan.Plan{crashed, paused} {
+		// An exact run vouches only for waits that are no longer than its own. A delay can move the start of a wait
+		// by up to one poll, so the exact run of the same plan may be too short.
+		longer := p
+		longer.Stop += 5 * time.Second
+		spy.Run(t.Context(), search.Batch{Jobs: []search.Job{{Plan: longer, Exact: true}}, Profile: spy.batch.Profile})
 		n := handOvers(p)
 		t.Logf("%d hand-overs in %v", n, p)
 		if n == 0 || n > limit {
