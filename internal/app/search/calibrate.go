@@ -29,7 +29,7 @@ type program struct {
 	unchecked, wroteKeys bool
 	// isBlocked is true if the first runs have shown that nothing can be tested.
 	isBlocked bool
-	// sample describes what the workers print.
+	// sample describes what the workers print and call.
 	sample string
 }
 

@@ -112,21 +112,33 @@ func (c *calibration) mayHaveUntimedLease(o *outcome) bool {
 	return c.profile.HasUntimedLease() || (len(c.profile.Claims) == 0 && o.Any(replacesTime))
 }
 
-// sampleOutput describes what the workers print, by the last lines of the first run that has any.
+// sampleOutput describes what --once can match: the lines that the workers print, and their calls that take effect.
 func sampleOutput(runs []*outcome) string {
+	sample := "they printed nothing"
+	if lines := lastShown(runs, func(e *trace.Event) bool { return e.Kind == trace.Output }); lines != "" {
+		sample = "they printed: " + lines
+	}
+	if calls := lastShown(runs, func(e *trace.Event) bool { return e.Kind.IsCall() && e.Write }); calls != "" {
+		sample += "; they called: " + calls
+	}
+	return sample
+}
+
+// lastShown joins the last matching events of the first run that has any.
+func lastShown(runs []*outcome, matches func(*trace.Event) bool) string {
 	const maxLines, maxLength = 3, 120
 	for _, o := range runs {
 		var lines []string
 		for i := range o.Events {
-			if e := &o.Events[i]; e.Kind == trace.Output && strings.TrimSpace(e.Shown) != "" {
+			if e := &o.Events[i]; matches(e) && strings.TrimSpace(e.Shown) != "" {
 				lines = append(lines, format.Shorten(e.Shown, maxLength))
 			}
 		}
 		if len(lines) > 0 {
-			return "they printed: " + strings.Join(lines[max(0, len(lines)-maxLines):], " | ")
+			return strings.Join(lines[max(0, len(lines)-maxLines):], " | ")
 		}
 	}
-	return "they printed nothing"
+	return ""
 }
 
 // holdersFail returns the program's error if one worker alone fails, or if no holder of a lock

@@ -27,7 +27,14 @@ func TestWordingOfReasons(t *testing.T) {
 			{Caller: trace.Caller{Worker: 1}, Kind: trace.Response, Shown: "responds 500"},
 		},
 	}
-	for _, run := range []*trace.Trace{silent, failing} {
+	calling := &trace.Trace{
+		Exits: []trace.Exit{{}},
+		Events: []trace.Event{
+			{Kind: trace.HTTP, Shown: "POST pay.test/charges", Op: trace.Op{Write: true}},
+			{Kind: trace.HTTP, Shown: "GET pay.test/rates"},
+		},
+	}
+	for _, run := range []*trace.Trace{silent, failing, calling} {
 		fmt.Fprintf(&text, "\nsample: %s\n", sampleOutput([]*outcome{{Trace: run}}))
 		fmt.Fprintf(&text, "responses and exit: %s%s\n", describeResponses(run, 1), describeExit(run, 1))
 	}
