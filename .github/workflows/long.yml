@@ -12,6 +12,11 @@ jobs:
   long:
     runs-on: ubuntu-latest
     timeout-minutes: 360
+    # A job may take six hours, and each of the three named packages searches for hours.
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [verdicts, applications, released, others]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -23,9 +28,14 @@ jobs:
         with:
           python-version: "3.11"
       - uses: mamba-org/setup-micromamba@v2 # for the other versions of Redis, and Valkey
-      - run: make long
+      - if: matrix.part != 'others'
+        run: make long PACKAGES=./tests/${{ matrix.part }}
+      - if: matrix.part == 'others'
+        run: |
+          others=$(go list -tags integration,realtime,long ./... | grep -Ev '/tests/(verdicts|applications|released)$')
+          make long PACKAGES="$(echo "$others" | paste -s -d ' ' -) ./tools/..."
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: long
+          name: long-${{ matrix.part }}
           path: _artifacts/long
