@@ -35,7 +35,7 @@ type progress struct {
 	what string
 	// thing and things name what found counts, in the singular and the plural.
 	thing, things string
-	// openEnded is set if the results of runs add further runs, so that the total is a lower bound.
+	// openEnded is set if the results of runs add or save further runs, so that the total is an estimate.
 	openEnded bool
 
 	mu         sync.Mutex
@@ -203,11 +203,11 @@ func (p *progress) line(spent time.Duration, bar int) string {
 	case p.done == 0:
 		parts = append(parts, fmt.Sprintf("0 of %d runs", p.total), spent.Round(time.Second).String())
 	default:
-		bound := ""
+		about := ""
 		if p.openEnded {
-			bound = "at least "
+			about = "about "
 		}
-		runs, left := fmt.Sprintf("%d of %s%d runs", p.done, bound, p.total), time.Duration(0)
+		runs, left := fmt.Sprintf("%d of %s%d runs", p.done, about, p.total), time.Duration(0)
 		if p.until > 0 {
 			runs, left = fmt.Sprintf("%d runs", p.done), max(p.until-spent, 0)
 		} else {
@@ -218,7 +218,7 @@ func (p *progress) line(spent time.Duration, bar int) string {
 			parts = append(parts, p.findings())
 		}
 		if p.until > 0 || p.done >= min(p.total/10, sampleRuns) {
-			parts = append(parts, rate(p.done, spent), bound+left.Round(time.Second).String()+" left")
+			parts = append(parts, rate(p.done, spent), about+left.Round(time.Second).String()+" left")
 		}
 	}
 	if now := p.now(); now != "" {

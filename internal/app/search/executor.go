@@ -74,7 +74,7 @@ func (b *budget) countRecalled() {
 	b.recalled++
 }
 
-// announce reports that at least some more runs will follow.
+// announce reports that some more runs are planned. A finding or a limit of the quick search may save some of them.
 func (b *budget) announce(runs int) {
 	b.planned = max(b.planned, b.made()+runs)
 	if b.onPlanned != nil {
