@@ -14,6 +14,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
@@ -65,9 +66,16 @@ func TestRecordingsOfVerdicts(t *testing.T) {
 func TestSearchesOfVerdicts(t *testing.T) {
 	eachCase(t, func(t *testing.T, c incidents.Case) {
 		r := searchLive(t, c.Pair(), c.Command)
-		if r.report.ExitCode == judge.ExitViolation {
+		// The search may have met a design limit before its bug.
+		r.findings = slices.DeleteFunc(r.findings, func(f *finding.Finding) bool { return !f.IsBug() })
+		switch {
+		case c.OtherBug != "":
+			if len(r.findings) == 0 || string(r.findings[0].Cause()) != c.OtherBug {
+				t.Errorf("got the defects %+v, want %s", r.report.Defects, c.OtherBug)
+			}
+		case r.report.ExitCode == judge.ExitViolation:
 			wantVerdict(t, c, r)
-		} else if r.report.ExitCode != c.Exit {
+		case r.report.ExitCode != c.Exit:
 			t.Errorf("got exit code %d, want %d: %+v", r.report.ExitCode, c.Exit, r.report.NotTested)
 		}
 	})

@@ -92,9 +92,6 @@ func (g *program) crashAfterWork(single singleFaults) result {
 
 // addRestart judges a run of [restarts]. Only its invariant counts, and not its use of locks, because a restarted
 // replica may rightly treat the lock that it held before the crash as its own.
-//
-// A failure counts only if the invariant holds when the same replica runs twice without any fault. Otherwise the second
-// start alone breaks it, and the crash is not to blame.
 func (d *driver) addRestart(o *outcome) error {
 	e := d.evidence
 	if o.provesNothing() {
@@ -106,18 +103,44 @@ func (d *driver) addRestart(o *outcome) error {
 	if holds(o) {
 		return nil
 	}
-	twice := Job{Plan: o.plan.WithFaults(), Experiment: trace.Experiment{Rerun: o.plan.Last().Worker}, Exact: true}
+	if ok, err := d.isCrashToBlame(o); !ok {
+		return err
+	}
+	return d.confirmer.consider(o)
+}
+
+// isCrashToBlame reports whether the failure of a run with a restart needs the fault, and not only a second start.
+// Rivals may leave no work for a second start, so the smallest plan that shows the failure is tried too.
+func (d *driver) isCrashToBlame(o *outcome) (bool, error) {
+	if ok, err := d.toleratesSecondRun(o.plan); !ok {
+		return false, err
+	}
+	f := o.finding()
+	if f == nil || d.found.covers(f.Entry()) {
+		return true, nil
+	}
+	smallest, err := d.confirmer.shrink(f)
+	if err != nil || smallest.String() == o.plan.String() {
+		return err == nil, err
+	}
+	return d.toleratesSecondRun(smallest)
+}
+
+// toleratesSecondRun reports whether the invariant holds if the replica that a plan restarts runs twice without any
+// fault. If it does not, the restart is noted as not tested.
+func (d *driver) toleratesSecondRun(p plan.Plan) (bool, error) {
+	twice := Job{Plan: p.WithFaults(), Experiment: trace.Experiment{Rerun: p.Last().Worker}, Exact: true}
 	switch control, err := d.experiment(twice); {
 	case err != nil:
-		return err
+		return false, err
 	case control.provesNothing():
-		e.omit(NoRestart, control.result().Reason)
+		d.evidence.omit(NoRestart, control.result().Reason)
 	case control.IsBroken():
-		e.omit(NoRestart, rerunAdvice)
+		d.evidence.omit(NoRestart, rerunAdvice)
 	default:
-		return d.confirmer.consider(o)
+		return true, nil
 	}
-	return nil
+	return false, nil
 }
 
 // noteFailingRestart notes a replica that fails when it starts again, although the fault is over. Its recovery code

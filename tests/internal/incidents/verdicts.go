@@ -17,8 +17,10 @@ type Case struct {
 	Server string
 	// Plan is a run that is easy to misjudge.
 	Plan string
-	// Exit is the exit code, of the plan and of the whole search.
+	// Exit is the exit code of the plan, and also of the whole search unless OtherBug is set.
 	Exit int
+	// OtherBug is the cause of a bug that the whole search finds with another plan, or "".
+	OtherBug string
 	// Cause and Line belong to the plan's finding, which may be a design limit. Both are empty without a finding.
 	Cause, Line string
 	// Prints is text that the finding's summary, or a remark or reason, must have.
