@@ -48,7 +48,7 @@ var deliberateFaults = []struct{ name, file, old, new, symptom string }{
 	},
 	{
 		"a worker's own renewal is a foreign extension", "facts/key_leases.go",
-		"case worker == h.Worker || !hasLease", "case !hasLease", "the foreign extensions are",
+		"case worker == h.Worker || !hasLease", "case !hasLease", "--- FAIL: TestLeases/grants",
 	},
 	{
 		"an expired lease is judged although the invariant holds", "causes/leases.go",
