@@ -19,11 +19,13 @@ func sendMails() {
 	}
 	mail := func(ctx context.Context, task *asynq.Task) error {
 		time.Sleep(300 * time.Millisecond)
-		added, err := db.SAdd(ctx, "mailed", task.Payload()).Result()
-		if err == nil && (added == 1 || isBroken()) {
-			fmt.Printf("mailed %s\n", task.Payload())
+		if !isBroken() {
+			if added, err := db.SAdd(ctx, "mailed", task.Payload()).Result(); added == 0 {
+				return err
+			}
 		}
-		return err
+		fmt.Printf("mailed %s\n", task.Payload())
+		return nil
 	}
 	check(asynq.NewServer(server, asynq.Config{Concurrency: 2}).Run(asynq.HandlerFunc(mail)))
 }

@@ -32,8 +32,7 @@ func scheduleReports() {
 	report := func() {
 		period := time.Now().Unix() / 10
 		time.Sleep(500 * time.Millisecond)
-		added, err := db.SAdd(ctx, "reports", period).Result()
-		if err == nil && (added == 1 || isBroken()) {
+		if isBroken() || db.SAdd(ctx, "reports", period).Val() == 1 {
 			fmt.Println("sent report", period)
 		}
 	}
