@@ -1,20 +1,19 @@
 import multiprocessing
 import os
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import redis
+from redis.exceptions import LockNotOwnedError
 
 r = redis.from_url(os.environ["REDIS_URL"])
 log = Path(os.environ["HOLDFAST_DIR"], "uploads.log")
 
 
-def try_lock(key):
-    return r.set(key, "busy", ex=300, nx=True)
-
-
 def make_thumbnail(image):
-    if not try_lock(f"lock:{image}"):
+    lock = r.lock(f"lock:{image}", timeout=300)
+    if not lock.acquire(blocking=False):
         return
     try:
         if log.exists() and image in log.read_text().split():
@@ -23,7 +22,8 @@ def make_thumbnail(image):
         with log.open("a") as file:
             file.write(image + "\n")
     finally:
-        r.delete(f"lock:{image}")
+        with suppress(LockNotOwnedError):
+            lock.release()
 
 
 if __name__ == "__main__":
