@@ -116,12 +116,15 @@ func (d *driver) isCrashToBlame(o *outcome) (bool, error) {
 		return false, err
 	}
 	f := o.finding()
-	if f == nil || d.found.covers(f.Entry()) {
+	if f == nil {
 		return true, nil
 	}
 	smallest, err := d.confirmer.shrink(f)
-	if err != nil || smallest.String() == o.plan.String() {
-		return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	if smallest.String() == o.plan.String() {
+		return true, nil
 	}
 	return d.toleratesSecondRun(smallest)
 }
