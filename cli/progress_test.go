@@ -53,7 +53,8 @@ func TestProgress(t *testing.T) {
 		t.Errorf("exploring: %q, want %q", got, want)
 	}
 	x.openEnded = true
-	if got, want := x.line(time.Second, 0), "2 of about 10 runs, 0 causes found, 2.0 a second, about 4s left"; got != want {
+	const want = "2 of about 10 runs, 0 causes found, 2.0 a second, about 4s left"
+	if got := x.line(time.Second, 0); got != want {
 		t.Errorf("with more runs to come: %q, want %q", got, want)
 	}
 	x.planned(2)

@@ -11,7 +11,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// loggingTests append a name such as a1 to $LOG. $FAILING names the test that fails, or the package whose TestMain does.
+// loggingTests append a name such as a1 to $LOG. $FAILING names the test that fails, or the package whose
+// TestMain does.
 const loggingTests = `package p
 
 import (
