@@ -257,6 +257,10 @@ var mysqlRowCases = [][2]string{
 	{"INSERT INTO seats (id) VALUES (1) ON DUPLICATE KEY UPDATE n = 6", "update seats(1) n"},
 	{"INSERT INTO audited VALUES (2)", "update seats(2) n; insert audited(2)"},
 
+	{"CREATE TABLE named (name varchar(9) UNIQUE, id int PRIMARY KEY, a int, b int, UNIQUE (a, b))", ""},
+	{"INSERT INTO named VALUES ('x', 1, 2, NULL)", "insert named(1) a name, 1 unique"},
+	{"UPDATE named SET b = 3", "update named(1) b, 2 unique"},
+
 	{"BEGIN", ""},
 	{"UPDATE seats SET n = 7 WHERE id = 1", "update seats(1) n"},
 	{"INSERT INTO seats (id) VALUES (4), (1)", "insert seats(4) made n rolled back"},

@@ -41,6 +41,10 @@ var rowCases = [][2]string{
 	{"CREATE TABLE restored (a int); DELETE FROM copied", "delete copied(2) big"},
 	{"INSERT INTO restored VALUES (1)", "insert restored() a"},
 
+	{"CREATE TABLE named (name text UNIQUE, id int PRIMARY KEY, a int, b int, UNIQUE (a, b))", ""},
+	{"INSERT INTO named VALUES ('x', 1, 2, NULL)", "insert named(1) name a, 1 unique"},
+	{"UPDATE named SET b = 3", "update named(1) b, 2 unique"},
+
 	// JSON cannot take this row apart, and the client's encoding lacks the next value.
 	{`CREATE TABLE odd (a json); INSERT INTO odd VALUES (concat('["\u0000"', repeat(' ', 2000), ']')::json)`, "more"},
 	{"SET client_encoding = LATIN1; INSERT INTO odd VALUES (to_json(chr(8364)))", "insert odd() a"},
@@ -66,6 +70,9 @@ func describeRows(e *trace.Event) string {
 			if c.Changed() {
 				text += " " + c.Name
 			}
+		}
+		if len(row.Unique) > 0 {
+			text += fmt.Sprintf(", %d unique", len(row.Unique))
 		}
 		rows = append(rows, strings.TrimSuffix(fmt.Sprint(text, " ", row.Fate), " committed"))
 	}

@@ -70,8 +70,8 @@ func (m *mysql) readImage(ctx context.Context, session Session, parentID uint32)
 	result := &image{waits: session.Waits()}
 	for _, t := range m.catalog.descendants(parent) {
 		key := *t
-		if len(t.Key) > 0 {
-			isOther := func(c column) bool { return !slices.Contains(t.Key, c.Name) }
+		if len(t.Indexes) > 0 {
+			isOther := func(c column) bool { return !slices.Contains(t.Indexes[0], c.Name) }
 			key.Columns = slices.DeleteFunc(slices.Clone(t.Columns), isOther)
 		}
 		rows, err := m.query(ctx, fmt.Sprintf("SELECT JSON_OBJECT(%s), %s, %s FROM %s LIMIT %d",

@@ -38,8 +38,8 @@ type table struct {
 	// NextID is the value of AUTO_INCREMENT, or "".
 	NextID  string
 	Columns []column
-	// Key has the columns of the primary key, or else of a unique index.
-	Key []string
+	// Indexes has the columns of each unique index. The first is the table's key: the primary key, if there is one.
+	Indexes [][]string
 	// Cascades are the foreign keys of other tables whose rows change with the rows of this table.
 	Cascades []cascade
 	// Events are the statements for which the application has triggers, and ownTriggers are holdfast's triggers.
@@ -100,8 +100,8 @@ var tableDetails = []struct {
 		`SELECT table_schema, table_name, GROUP_CONCAT(column_name ORDER BY seq_in_index SEPARATOR '\0')
 		FROM information_schema.statistics WHERE table_schema NOT IN ` + systemSchemas + ` AND non_unique = 0
 		GROUP BY table_schema, table_name, index_name HAVING COUNT(column_name) = COUNT(*)
-		ORDER BY index_name = 'PRIMARY', index_name`,
-		func(t *table, row []string) { t.Key = strings.Split(row[0], "\x00") }, // the last one counts
+		ORDER BY index_name = 'PRIMARY' DESC, index_name DESC`,
+		func(t *table, row []string) { t.Indexes = append(t.Indexes, strings.Split(row[0], "\x00")) },
 	},
 	{
 		`SELECT k.referenced_table_schema, k.referenced_table_name, k.table_schema, k.table_name,

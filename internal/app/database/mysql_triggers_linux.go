@@ -102,8 +102,11 @@ func (c *catalog) describe(t *table) string {
 		schema = ""
 	}
 	var key []string
-	for _, name := range t.Key {
-		key = append(key, quoteText(name))
+	for _, index := range t.Indexes {
+		for _, name := range index {
+			key = append(key, quoteText(name))
+		}
+		key = append(key, quoteText(""))
 	}
 	return fmt.Sprintf("'schema', %s, 'table', %s, 'key', JSON_ARRAY(%s), 'permanent', %t",
 		quoteText(schema), quoteText(t.Name), strings.Join(key, ", "), !t.HasTransactions)

@@ -2,7 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -121,7 +120,7 @@ func keepsRows(e *trace.Event) bool {
 }
 
 func rowChanges(t *trace.Trace) (all []*change) {
-	names := rowNames{}
+	keys := newRowKeys()
 	for i := range t.Events {
 		e := &t.Events[i]
 		if !e.Kind.IsSQL() || keepsRows(e) {
@@ -133,7 +132,7 @@ func rowChanges(t *trace.Trace) (all []*change) {
 		}
 		for k := range e.Rows {
 			if row := &e.Rows[k]; row.Fate == trace.Committed && row.Change != trace.Truncated {
-				all = append(all, base.ofRow(t, row, names.of(row)))
+				all = append(all, base.ofRow(t, row, keys.of(row)))
 			}
 		}
 		if len(e.Written) == 0 || reportsRows(t, e) {
@@ -146,11 +145,10 @@ func rowChanges(t *trace.Trace) (all []*change) {
 	return all
 }
 
-func (c change) ofRow(t *trace.Trace, row *trace.Row, name string) *change {
+func (c change) ofRow(t *trace.Trace, row *trace.Row, key trace.Key) *change {
 	c.row, c.commit, c.object = row, row.EndedBy, row.Table
 	c.creates, c.removes = row.Change == trace.Inserted, row.Change == trace.Deleted
-	c.item.Key = tableKey(row.Table)
-	c.item.Key.Name, c.item.Key.Shown = c.item.Key.Name+name, "row "+row.Shown
+	c.item.Key = key
 	for _, column := range row.Columns {
 		if column.Changed() && column.New.IsTime() {
 			c.times = append(c.times, storedTime{column: column.Name, at: t.TimeOf(column.New)})
@@ -189,33 +187,6 @@ func commitOf(t *trace.Trace, statement int) int {
 		return -1
 	}
 	return end
-}
-
-// rowNames follows the rows of tables without a key through their changes. It maps the present values of such a row to
-// the row's name.
-type rowNames map[string]string
-
-func (names rowNames) of(row *trace.Row) string {
-	if row.Key != 0 {
-		return fmt.Sprint(" ", row.Key)
-	}
-	before, after := row.Table, row.Table
-	for _, column := range row.Columns {
-		if !column.Old.IsNull() {
-			before += fmt.Sprint(" ", column.Name, column.Old.Hash)
-		}
-		if !column.New.IsNull() {
-			after += fmt.Sprint(" ", column.Name, column.New.Hash)
-		}
-	}
-	name := cmp.Or(names[before], before)
-	if row.Change == trace.Inserted {
-		name = after
-	}
-	if row.Change != trace.Deleted {
-		names[after] = name
-	}
-	return name
 }
 
 // memberKey returns the key of a member of a sorted set. Without a token it stands for all members.

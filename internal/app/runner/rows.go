@@ -163,13 +163,19 @@ func (r *rowReader) resolve(events []trace.Event) {
 // decodeRow returns a row without the application's data. The caller holds the run's mutex.
 func (c *Client) decodeRow(row *wire.Row) trace.Row {
 	redact := c.run.decoder.redact
-	var key strings.Builder
-	for _, value := range row.Key {
-		key.WriteString(row.Schema + value.Text + "\x00")
+	hash := func(values []wire.Value) trace.Hash {
+		var key strings.Builder
+		for _, value := range values {
+			key.WriteString(row.Schema + value.Text + "\x00")
+		}
+		return trace.HashOf(c.normalizeLocked(key.String()))
 	}
 	decoded := trace.Row{
-		RowID: trace.RowID{Table: trace.Escape(row.Table), Key: trace.HashOf(c.normalizeLocked(key.String()))},
+		RowID: trace.RowID{Table: trace.Escape(row.Table), Key: hash(row.Key)},
 		Shown: c.normalizeLocked(row.Shown.Render(redact)), Change: row.Change, Schema: redact(row.Schema),
+	}
+	for _, values := range row.Unique {
+		decoded.Unique = append(decoded.Unique, hash(values))
 	}
 	decodeValue := func(v wire.Value) trace.Value {
 		shown := v.Shown

@@ -14,6 +14,8 @@ const (
 // Row is one change of one row, as holdfast's own database has reported it.
 type Row struct {
 	RowID
+	// Unique is like Key for each further unique index in which the row has no null.
+	Unique []Hash `json:",omitempty"`
 	// Schema is empty for the schema public, and for the main database in MySQL.
 	Schema string `json:",omitempty"`
 	// Shown names the row without secrets, as in "jobs(7)".

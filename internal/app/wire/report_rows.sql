@@ -16,8 +16,9 @@ BEGIN
     FROM json_each(columns));
 END $$;
 
--- The arguments are the columns of the table's key. A transaction reports up to 200 rows of each table, so that a bulk
--- load stays cheap. "incomplete" announces that it may change rows without a report from here on.
+-- The arguments are the columns of the table's unique indexes, with an empty argument after each index. The first index
+-- is the table's key. A transaction reports up to 200 rows of each table, so that a bulk load stays cheap. "incomplete"
+-- announces that it may change rows without a report from here on.
 CREATE FUNCTION pg_catalog.holdfast_report() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog AS $$
 DECLARE
   root oid := coalesce(pg_partition_root(TG_RELID), TG_RELID);
@@ -76,14 +77,14 @@ BEGIN
   END LOOP;
 
   -- To replace a trigger would take a stronger lock than the program's statement has.
-  SELECT count(*), coalesce(string_agg(convert_to(attname, getdatabaseencoding()) || decode('00', 'hex'), ''
-    ORDER BY attnum), '')
+  SELECT coalesce(sum(size + 1), 0), coalesce(string_agg(names || decode('00', 'hex'), ''
+    ORDER BY indisprimary DESC, indisreplident DESC, indexrelid), '')
   INTO key_size, key_names
-  FROM pg_attribute
-  WHERE attrelid = watched AND attnum IN (SELECT unnest(columns) FROM (
-    SELECT (indkey::int2[])[0:indnkeyatts - 1] AS columns FROM pg_index
-    WHERE indrelid = watched AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
-    ORDER BY indisprimary DESC, indisreplident DESC, indexrelid LIMIT 1) AS best);
+  FROM pg_index, LATERAL (
+    SELECT count(*) AS size,
+      string_agg(convert_to(attname, getdatabaseencoding()) || decode('00', 'hex'), '' ORDER BY attnum) AS names
+    FROM pg_attribute WHERE attrelid = watched AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1])) AS columns
+  WHERE indrelid = watched AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL;
   UPDATE pg_trigger SET tgisinternal = true, tgnargs = key_size, tgargs = key_names
   WHERE tgrelid = watched AND tgfoid = reporter AND (NOT tgisinternal OR tgargs <> key_names);
 END $$;

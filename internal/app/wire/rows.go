@@ -34,6 +34,8 @@ type Row struct {
 	// Key has the values that identify the row afterwards, or before it was deleted. It is empty if there are none.
 	Key   []Value
 	Shown Phrase
+	// Unique is like Key for each further unique index in which the row has no null. The values follow their names.
+	Unique [][]Value
 	// Columns are as in [trace.Row].
 	Columns []Column
 	// Fate changes when the decoder sees the end of the row's transaction.
@@ -59,8 +61,9 @@ type Value struct {
 type rowReport struct {
 	// Table is empty if the message has no row.
 	Schema, Table, Change string
-	Key                   []string
-	Old, New              json.RawMessage
+	// Key has the columns of the table's unique indexes, which "" separates. The first index identifies the row.
+	Key      []string
+	Old, New json.RawMessage
 	// Incomplete is true if the transaction may change rows without a report from here on.
 	Incomplete bool
 	// Permanent is true if no rollback undoes the change, as in a table of MyISAM.
@@ -82,8 +85,12 @@ func (r rowReport) row() *Row {
 		return row
 	}
 	row.Shown.own("(")
-	for _, c := range r.columns() {
-		isKey := slices.Contains(r.Key, c.Name)
+	columns, indexes := r.columns(), r.indexes()
+	for _, index := range indexes[1:] {
+		row.addUnique(index, columns)
+	}
+	for _, c := range columns {
+		isKey := slices.Contains(indexes[0], c.Name)
 		if isKey {
 			row.addKey(c)
 		}
@@ -97,11 +104,41 @@ func (r rowReport) row() *Row {
 	return row
 }
 
-func (row *Row) addKey(c Column) {
-	value := c.New
-	if row.Change == trace.Deleted {
-		value = c.Old
+// indexes returns the columns of each unique index. The first is empty if the table has none.
+func (r rowReport) indexes() [][]string {
+	indexes := [][]string{nil}
+	for _, name := range r.Key {
+		if last := len(indexes) - 1; name != "" {
+			indexes[last] = append(indexes[last], name)
+		} else {
+			indexes = append(indexes, nil)
+		}
 	}
+	return indexes
+}
+
+// latest returns the value that a column has afterwards, or had before its row was deleted.
+func (row *Row) latest(c Column) Value {
+	if row.Change == trace.Deleted {
+		return c.Old
+	}
+	return c.New
+}
+
+func (row *Row) addUnique(index []string, columns []Column) {
+	var values []Value
+	for _, c := range columns {
+		if slices.Contains(index, c.Name) {
+			values = append(values, Value{Text: c.Name}, row.latest(c))
+		}
+	}
+	if len(values) > 0 && !slices.Contains(values, Value{}) {
+		row.Unique = append(row.Unique, values)
+	}
+}
+
+func (row *Row) addKey(c Column) {
+	value := row.latest(c)
 	if len(row.Key) > 0 {
 		row.Shown.own(", ")
 	}

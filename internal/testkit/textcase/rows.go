@@ -18,6 +18,8 @@ import (
 type rowChange struct {
 	change     trace.Change
 	table, key string
+	// unique has the row's values in further unique indexes.
+	unique []string
 	// assignments have the form "name=new" or "name=old>new".
 	assignments []string
 }
@@ -27,7 +29,8 @@ var rowColumn = regexp.MustCompile(`^=> (?:(insert|update|delete) (\w+)\(([^)]*)
 func parseRowChange(column string) rowChange {
 	m := rowColumn.FindStringSubmatch(column)
 	change := cmp.Or(trace.Change(m[1]), trace.Truncated)
-	return rowChange{change: change, table: m[2] + m[5], key: m[3], assignments: strings.Fields(m[4])}
+	keys := strings.Split(m[3], ";")
+	return rowChange{change, m[2] + m[5], keys[0], keys[1:], strings.Fields(m[4])}
 }
 
 // cell is a column of a row with its value as a case writes it.
@@ -40,7 +43,20 @@ const (
 	null = "NULL"
 	// keyColumn is the name of every table's key.
 	keyColumn = "(key)"
+	// uniquePrefix begins the names of the columns that stand for further unique indexes.
+	uniquePrefix = "(unique)"
 )
+
+// indexes returns the unique indexes of a row as a server reports them.
+func (row cells) indexes() []string {
+	names := []string{keyColumn}
+	for _, c := range row {
+		if strings.HasPrefix(c.name, uniquePrefix) {
+			names = append(names, "", c.name)
+		}
+	}
+	return names
+}
 
 func (row cells) with(name, value string) cells {
 	row = slices.Clone(row)
@@ -61,6 +77,11 @@ func (all tables) apply(c rowChange) (before, after cells) {
 		before = all[id].with(keyColumn, c.key)
 	}
 	after = before
+	for i, value := range c.unique {
+		name := fmt.Sprint(uniquePrefix, i)
+		after = after.with(name, value)
+		before = before.with(name, value) // the stated columns show whether it has changed
+	}
 	for _, assignment := range c.assignments {
 		name, value, _ := strings.Cut(assignment, "=")
 		if old, next, hasOld := strings.Cut(value, ">"); hasOld {
@@ -103,8 +124,12 @@ func (r *reader) encodeCells(row cells) json.RawMessage {
 func (r *reader) reportRows(s step) (notices []byte) {
 	for _, c := range s.rows {
 		before, after := r.tables.apply(c)
+		indexes := after.indexes()
+		if c.change == trace.Deleted {
+			indexes = before.indexes()
+		}
 		report, _ := json.Marshal(map[string]any{ // a row that is no JSON shows as a missing row
-			"table": c.table, "change": c.change, "key": []string{keyColumn},
+			"table": c.table, "change": c.change, "key": indexes,
 			"old": r.encodeCells(before), "new": r.encodeCells(after),
 		})
 		fields := "C" + wire.RowNoticeCode + "\x00M" + base64.StdEncoding.EncodeToString(report) + "\x00\x00"
@@ -120,12 +145,17 @@ func (w *writer) rowColumns(e *trace.Event) (columns []string) {
 		if strings.Contains(key, "?") {
 			key = fmt.Sprint("k", w.label("keys", row.Key))
 		}
+		for _, values := range row.Unique {
+			key += fmt.Sprint(";u", w.label("unique", values))
+		}
 		column := fmt.Sprintf("=> %s %s(%s)", row.Change, name, key)
 		if row.Change == trace.Truncated {
 			column = "=> truncate " + name
 		}
 		for _, c := range row.Columns {
-			column += " " + c.Name + "=" + w.assignedValue(row.Change, c)
+			if !strings.HasPrefix(c.Name, uniquePrefix) {
+				column += " " + c.Name + "=" + w.assignedValue(row.Change, c)
+			}
 		}
 		columns = append(columns, column)
 	}

@@ -89,6 +89,9 @@ func family(r *rand.Rand, n int, bug string) []program.Spec {
 			continue
 		}
 		if s, ok := v.apply(r, base); ok {
+			if v.lockInDatabase && n%2 == 1 {
+				s.RowKey = program.Surrogate
+			}
 			members = append(members, s)
 		}
 	}

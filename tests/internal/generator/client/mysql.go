@@ -23,7 +23,7 @@ var mysqlDialect = strings.NewReplacer(
 	"$ttl * interval '1 millisecond'", "INTERVAL $ttl * 1000 MICROSECOND",
 	"SELECT $name || ':' || worker FROM generate_series(1, 20) AS worker",
 	"WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n + 1 FROM w WHERE n < 20) SELECT CONCAT($name, ':', n) FROM w",
-	"now()", "NOW(6)", "text PRIMARY KEY", "varchar(200) PRIMARY KEY", "timestamptz", "datetime(6)",
+	"now()", "NOW(6)", "name text", "name varchar(200)", "timestamptz", "datetime(6)",
 )
 
 // mysqlSession is one connection.

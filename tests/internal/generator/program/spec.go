@@ -15,7 +15,7 @@ import (
 type Spec struct {
 	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker   string
 	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work string
-	Database, Effect, Invariant, Payload                         string
+	Database, Effect, Invariant, Payload, RowKey                 string
 }
 
 // Dimension is one way in which programs differ.
@@ -68,6 +68,9 @@ const (
 // MySQL is the value of the dimension "database" with which that server takes the place of PostgreSQL.
 const MySQL = "mysql"
 
+// Surrogate is the value of the dimension "rowkey" with which each row of a lock gets an ID, as with an ORM.
+const Surrogate = "id"
+
 // Dimensions is sorted by name. docs/explanation/generated-programs.md describes the values.
 var Dimensions = []Dimension{
 	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
@@ -87,6 +90,7 @@ var Dimensions = []Dimension{
 	{"payload", namesOf(payloads, None), true, func(s *Spec) *string { return &s.Payload }},
 	{"renew", []string{None, "watchdog", "inline"}, false, func(s *Spec) *string { return &s.Renew }},
 	{"retry", []string{None, "once", "backoff"}, true, func(s *Spec) *string { return &s.Retry }},
+	{"rowkey", []string{"name", Surrogate}, true, func(s *Spec) *string { return &s.RowKey }},
 	{"script", []string{"text", "digest"}, true, func(s *Spec) *string { return &s.Script }},
 	{"store", namesOf(stores, "string"), false, func(s *Spec) *string { return &s.Store }},
 	{"verify", []string{"no", "yes"}, false, func(s *Spec) *string { return &s.Verify }},
@@ -188,6 +192,8 @@ func (s Spec) Conflict() string {
 		return "a marker can only record in Redis that the work was done once"
 	case s.Database == MySQL && !s.NeedsDatabase():
 		return "the program uses no database"
+	case s.RowKey == Surrogate && !s.LocksInDatabase():
+		return "the lock is no row"
 	case s.Effect == Call && s.Invariant == Check:
 		return "the check cannot read the journal of another service"
 	case s.Invariant == Serial && s.Marker != None && s.Accumulates():

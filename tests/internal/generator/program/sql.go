@@ -76,6 +76,9 @@ func isSQL(request string) bool {
 // Migrate creates the tables in an empty database.
 func (p *Process) Migrate(h Host) error {
 	for _, statement := range schema {
+		if isLockTable := strings.Contains(statement, "owner text"); isLockTable && p.RowKey == Surrogate {
+			statement = strings.Replace(statement, "name text PRIMARY KEY", "id serial PRIMARY KEY, name text UNIQUE", 1)
+		}
 		if _, err := h.Send(Request{Statement: statement, Vars: Vars{"$name": p.Name}}); err != nil {
 			return err
 		}
