@@ -14,7 +14,7 @@ type Use struct {
 	Reads, Writes bool
 	// Conditional is true for a write with NX, which cannot overwrite anything.
 	Conditional bool
-	// Futile is true for an attempt to write that has changed nothing, as UPDATE 0, or that was rolled back.
+	// Futile is true for a write that has changed no value, as UPDATE 0 and EXPIRE, or that was rolled back.
 	Futile bool
 	// Table is empty unless the data is a table.
 	Table string
@@ -150,7 +150,9 @@ func (f *Facts) usesOfAccesses() []Use {
 		latest[a.Location] = a
 		reads := a.Verb.Has(trace.Read)
 		uses[i] = Use{Event: a.Event, Reads: reads, Writes: !reads, Conditional: a.Exclusive}
-		if a.ByWorker() && (f.ChangesNothing(a.Event) || (a.Exclusive && f.Events[a.Event].Got(trace.False))) {
+		isRefused := a.ByWorker() && (f.ChangesNothing(a.Event) || (a.Exclusive && f.Events[a.Event].Got(trace.False)))
+		keepsValue := a.Verb == trace.Expire && a.Exists() // as when a framework touches a session
+		if isRefused || keepsValue {
 			uses[i].Writes, uses[i].Futile = false, true
 		}
 		if !a.ByWorker() || !a.Verb.Has(trace.Script) {
