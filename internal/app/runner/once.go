@@ -2,7 +2,10 @@ package runner
 
 import (
 	"fmt"
+	"iter"
+	"regexp"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -32,6 +35,33 @@ func (l printedLine) mirrors(other printedLine) bool {
 	return l.client == other.client && l.at == other.at && l.isError != other.isError
 }
 
+// pythonException matches the last line of a traceback, whatever the name of the exception's class is.
+var pythonException = regexp.MustCompile(`^[\w.]+: `)
+
+// linesOfWork yields the printed lines without the messages of exceptions, which name work that has failed. The message
+// with which a worker crashes may have several lines. The caller holds the mutex.
+func (r *run) linesOfWork() iter.Seq[printedLine] {
+	return func(yield func(printedLine) bool) {
+		thrown := map[*Client]time.Duration{}
+		for _, l := range r.printed {
+			if l.event < 0 { // it has no match
+				continue
+			}
+			e := &r.Events[l.event]
+			endsTraceback := l.frame != "" && pythonException.MatchString(l.text)
+			if e.Got(trace.Exception) || endsTraceback {
+				thrown[l.client] = l.at
+				continue
+			}
+			at, hasThrown := thrown[l.client]
+			isCrashDump := hasThrown && l.isError && l.at == at && r.Exit(e.Worker).Status != 0
+			if !isCrashDump && !yield(l) {
+				return
+			}
+		}
+	}
+}
+
 // checkOnce sets Broken if a match of --once was printed twice. Servers, request commands and calls are counted
 // apart, because an access log repeats the response, and a log may repeat a call.
 func (r *run) checkOnce() {
@@ -45,7 +75,7 @@ func (r *run) checkOnce() {
 		isWorker, isCall bool
 	}
 	seen, reported := map[source][]printedLine{}, map[int]bool{}
-	for _, l := range r.printed {
+	for l := range r.linesOfWork() {
 		for _, match := range r.matchesIn(l) {
 			key := source{match, l.client.isWorker(), l.isCall}
 			reported[r.Events[l.event].Worker] = true

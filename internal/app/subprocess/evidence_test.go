@@ -48,6 +48,23 @@ func TestOnceCountsARecordOnBothStreamsOnce(t *testing.T) {
 	})
 }
 
+func TestOnceIgnoresTheMessageOfAnException(t *testing.T) {
+	const logs = "import traceback\ntry: raise RuntimeError('not sent')\nexcept RuntimeError: traceback.print_exc()\n"
+	crashes := func(worker string) searchCase {
+		return searchCase{worker: worker, once: "sent", code: judge.ExitError, unknown: search.ProgramFails}
+	}
+	prints := func(worker string, code int) searchCase {
+		return searchCase{worker: worker, once: "sent", plan: oneAfterTheOther, code: code}
+	}
+	runCases(t, map[string]searchCase{
+		"a crash":             crashes("raise RuntimeError('not sent')"),
+		"several lines":       crashes("class Refused(Exception): pass\nraise Refused('not sent\\nLINE 1: sent')"),
+		"a handled exception": prints(logs+sendsOnce, judge.ExitExpected),
+		"a line that follows": prints("import sys\n"+logs+"print('sent', file=sys.stderr)", judge.ExitViolation),
+		"work before a crash": prints(sendsAgain+"\nraise RuntimeError", judge.ExitViolation),
+	})
+}
+
 func TestOnceIgnoresColors(t *testing.T) {
 	colored := printing(sendsAgain, `print('\033[1msent\033[0m \033[33m42\033[0m')`)
 	runCases(t, map[string]searchCase{
