@@ -85,7 +85,9 @@ func (u unescaped) origin(i int) int {
 func (u unescaped) search(passwords []string, depth int) (found []Span) {
 	spaced := strings.ReplaceAll(u.text, "+", " ") // a form encodes a space as a plus sign
 	for _, password := range passwords {
-		found = append(found, u.find(spaced, strings.ReplaceAll(password, "+", " "))...)
+		password = strings.ReplaceAll(password, "+", " ")
+		found = append(found, u.find(spaced, password)...)
+		found = append(found, u.findTruncated(spaced, password)...)
 	}
 	found = append(found, u.searchEncoded(passwords, depth)...)
 	if depth == 0 {
@@ -125,6 +127,38 @@ func (u unescaped) find(spaced, password string) (found []Span) {
 		}
 		at = s.End
 	}
+}
+
+// findTruncated is like find, for the parts of a password that an ellipsis cuts off. Databases quote a statement so.
+func (u unescaped) findTruncated(spaced, password string) (found []Span) {
+	const ellipsis = "..."
+	if mayBeName.MatchString(password) {
+		return nil
+	}
+	for at := 0; ; {
+		i := strings.Index(spaced[at:], ellipsis)
+		if i < 0 {
+			return found
+		}
+		start, end := at+i, at+i+len(ellipsis)
+		if n := overlap(spaced[:start], password); n > 0 {
+			found = append(found, Span{u.origin(start - n), u.origin(start)})
+		}
+		if n := overlap(password, spaced[end:]); n > 0 {
+			found = append(found, Span{u.origin(end), u.origin(end + n)})
+		}
+		at = end
+	}
+}
+
+// overlap returns the length of the longest end of a with which b begins, or 0 if that is shorter than [minKnown].
+func overlap(a, b string) int {
+	for n := min(len(a), len(b)); n >= minKnown; n-- {
+		if a[len(a)-n:] == b[:n] {
+			return n
+		}
+	}
+	return 0
 }
 
 // unescape replaces the escapes that begin with one of the markers.

@@ -14,6 +14,20 @@ func TestKnownSecretsAreFoundInAnyEncoding(t *testing.T) {
 	}
 }
 
+func TestATruncatedSecretIsHidden(t *testing.T) {
+	r := NewRedactor(nil, []string{"API_TOKEN=Zq8fK2mW9xLp4Rt7", "DB_PASSWORD=scheduler"})
+	for text, want := range map[string]string{
+		"near 'Zq8fK2mW9xLp4R...' at line 1": "near 'PASSWORD...' at line 1",
+		"LINE 1: ...9xLp4Rt7', 'Zq8f...":     "LINE 1: ...PASSWORD', 'PASSWORD...",
+		"Zq... ...t7":                        "Zq... ...t7",
+		"waiting for the schedule...":        "waiting for the schedule...",
+	} {
+		if got := r.Redact(text); got != want {
+			t.Errorf("%q became %q, want %q", text, got, want)
+		}
+	}
+}
+
 func TestValuesInJSONAndQueries(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"token": "Zq7", "password_hash":"Zq7"}`: `{"token": "PASSWORD", "password_hash":"PASSWORD"}`,
