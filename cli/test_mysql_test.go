@@ -83,6 +83,11 @@ func TestOwnMySQL(t *testing.T) {
 		search(t, "--mysql", "--migrate", migrate, "--", "mysql", "-Ne", "SELECT CONCAT('drew ', n) FROM t").
 			want(t, reports.ExitViolation, "drew 7")
 	})
+	t.Run("a migration that goes on after an error", func(t *testing.T) {
+		const migrate = `echo "ALTER TABLE missing ADD UNIQUE (n)" | mysql; ` + createMySQLCounter
+		search(t, "--mysql", "--migrate", migrate, "--", "mysql", "-Ne", "SELECT CONCAT('drew ', n) FROM counter").
+			want(t, reports.ExitViolation, "went on after ERROR: Table", "set -e")
+	})
 	t.Run("errors", func(t *testing.T) {
 		const dump = `mysql -e "CREATE TABLE t (a text) COLLATE utf8mb4_0900_ai_ci"`
 		search(t, "--mysql", "--migrate", dump, "--", "true").want(t, reports.ExitError, "Install MySQL 8")

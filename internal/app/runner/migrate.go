@@ -86,16 +86,32 @@ func (r *run) runMigration() error {
 	return errors.Join(err, r.setting.Context.Err())
 }
 
+// sqlErrors match the errors that the clients of the databases print, each with the way to stop at an error.
+var sqlErrors = []struct {
+	pattern *regexp.Regexp
+	remedy  string
+}{
+	{regexp.MustCompile(`ERROR:  (.*)`), "psql stops there with -v ON_ERROR_STOP=1"},
+	{
+		regexp.MustCompile(`^ERROR \d+ \(\w+\)(?: at line \d+[^:]*(?:: '[^']*')?)?: (.*)`),
+		"A shell stops there with set -e, and mysql without --force",
+	},
+}
+
 // remarkSQLErrors reports the first errors that the migration has printed. psql goes on after an error in a file, and
-// exits with 0. Such an error may be harmless, as a missing owner is, or may have cost the schema a constraint.
+// exits with 0, as does a loop over files. Such an error may be harmless, as a missing owner is, or may have cost the
+// schema a constraint.
 func (r *run) remarkSQLErrors(output []string) {
 	if !r.setting.migrates() {
 		return
 	}
 	var messages []string
+	var remedy string
 	for _, line := range output {
-		if _, message, ok := strings.Cut(line, "ERROR:  "); ok {
-			messages = appendNew(messages, fmt.Sprintf("ERROR: %.200s", message))
+		for _, client := range sqlErrors {
+			if match := client.pattern.FindStringSubmatch(line); match != nil {
+				messages, remedy = appendNew(messages, fmt.Sprintf("ERROR: %.200s", match[1])), client.remedy
+			}
 		}
 	}
 	const maxShown = 5
@@ -103,8 +119,8 @@ func (r *run) remarkSQLErrors(output []string) {
 		messages = append(messages[:maxShown], fmt.Sprintf("and %d more", n-maxShown))
 	}
 	if len(messages) > 0 {
-		const remark = "the whole schema: the migration went on after %s. psql stops there with -v ON_ERROR_STOP=1"
-		r.locked(func() { r.remark(fmt.Sprintf(remark, strings.Join(messages, "; "))) })
+		const remark = "the whole schema: the migration went on after %s. %s"
+		r.locked(func() { r.remark(fmt.Sprintf(remark, strings.Join(messages, "; "), remedy)) })
 	}
 }
 
