@@ -25,6 +25,12 @@ func (c counter) python() string {
 	return fmt.Sprintf("with open(%q, 'a') as log: log.write(os.environ['HOLDFAST_WORKER'])\n", c)
 }
 
+// pythonUnlessRestarted is like python, but leaves out the restarts after a fault, each of which is a fresh start. They
+// come between the tenth second and the end of the minute.
+func (c counter) pythonUnlessRestarted() string {
+	return "import os, time\nif not 9 < time.time() % 3600 < 60:\n " + c.python()
+}
+
 // most returns the highest count of any worker.
 func (c counter) most(t *testing.T) (most int) {
 	t.Helper()

@@ -14,12 +14,14 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// These tests do not count the restarts after a fault, which come between the tenth second and the end of the minute.
+// nodeUnlessRestarted is pythonUnlessRestarted for Node.js.
+func (c counter) nodeUnlessRestarted() string {
+	return "const second = Date.now() / 1000 % 3600\n" +
+		fmt.Sprintf("if (second < 9 || second > 60) require('fs').appendFileSync(%q, process.env.HOLDFAST_WORKER)\n", c)
+}
 
-// ticketServer connects to Redis before it listens. It gets the file that counts its starts.
+// ticketServer connects to Redis before it listens.
 const ticketServer = `
-const second = Date.now() / 1000 %% 3600
-if (second < 9 || second > 60) require('fs').appendFileSync(%q, process.env.HOLDFAST_WORKER)
 const redis = new (require('ioredis'))(process.env.REDIS_URL)
 const release = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end"
 require('express')().post('/', async (_, res) => {
@@ -37,7 +39,7 @@ func TestAServiceUnderNpmStartsThreeTimes(t *testing.T) {
 	t.Setenv("NODE_PATH", modules)
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
-		"package.json": `{"scripts": {"start": "node app.js"}}`, "app.js": fmt.Sprintf(ticketServer, starts),
+		"package.json": `{"scripts": {"start": "node app.js"}}`, "app.js": starts.nodeUnlessRestarted() + ticketServer,
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -50,9 +52,8 @@ func TestAServiceUnderNpmStartsThreeTimes(t *testing.T) {
 // for each of its two start times, and that comparison.
 func TestCeleryStartsThreeTimes(t *testing.T) {
 	starts := newCounter(t)
-	count := "import os, time\nif not 9 < time.time() % 3600 < 60:\n " + starts.python()
 	a := build(t, Options{
-		Command: []string{"python3", "-c", count + celeryWorker},
+		Command: []string{"python3", "-c", starts.pythonUnlessRestarted() + celeryWorker},
 		Setup:   "python3 with_celery.py", Once: `drew \d+`,
 	})
 	t.Chdir("../queues")

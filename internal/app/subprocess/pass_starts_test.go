@@ -33,7 +33,7 @@ func TestAServiceThatOpensAPoolAndThenLoadsItsCodeStartsThreeTimes(t *testing.T)
 	loads, database := newCounter(t), storetest.Postgres(t)
 	t.Setenv("DATABASE", database)
 	source := withPsycopg + "pool = [psycopg.connect(os.environ['DATABASE'])]\nquery('SELECT 1')\n" +
-		"if not 9 < time.time() % 3600 < 60:\n " + loads.python() + // each restart of a server is a fresh start
+		loads.pythonUnlessRestarted() +
 		handler(take+"n = call('INCR', 'n')\nquery('SELECT 1')\n"+give+answer)
 	o := Options{Command: script(source), Requests: []string{post}, Real: []string{database}, Once: `ticket \d+`}
 	wantPassWithFewStarts(t, build(t, o), search.Search{Commands: 1}, loads, 3)
