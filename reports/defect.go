@@ -81,7 +81,7 @@ func (p *page) evidence(d judge.Defect, label string) {
 	if page := text.CausePage(d.Violation.Cause); page != "" {
 		p.add("  Help:   " + page)
 	}
-	p.add("  Replay: " + Printable(clip(d.Repeat)))
+	p.replayOfRun(d.Repeat)
 	if d.Timeline != "" {
 		p.add("  Report: " + Printable(clip(d.Timeline)))
 	}

@@ -1,9 +1,11 @@
 package reports
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
@@ -28,9 +30,20 @@ func (g *Gate) evidenceFor(command string) *judge.ShownRun {
 // shownRun prints a run below the reason why it has no verdict, in the form of a finding.
 func (p *page) shownRun(run judge.ShownRun, command string) {
 	p.runEvidence(run)
-	p.add("  Replay: " + Printable(clip(command)))
+	p.replayOfRun(command)
 	if run.Report != "" {
 		p.add("  Report: " + Printable(clip(run.Report)))
+	}
+}
+
+// hiddenSecret matches a secret that is replaced in a command, but not the name of a variable such as $DB_PASSWORD.
+var hiddenSecret = regexp.MustCompile(`(?:^|[^A-Z_${])` + secret.Word + `(?:$|[^A-Z_=])`)
+
+// replayOfRun prints the command that repeats a run.
+func (p *page) replayOfRun(command string) {
+	p.add("  Replay: " + Printable(clip(command)))
+	if hiddenSecret.MatchString(command) {
+		p.add("          Replace " + secret.Word + " in that command with the secret that it hides.")
 	}
 }
 

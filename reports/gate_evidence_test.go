@@ -59,3 +59,18 @@ func TestAPlanThatPassesNamesItsPage(t *testing.T) {
 		t.Errorf("got:\n%s", got)
 	}
 }
+
+func TestAReplayWithAHiddenSecretAsksForIt(t *testing.T) {
+	for command, isHidden := range map[string]bool{
+		"holdfast test --prepare 'curl -d password=PASSWORD localhost'": true,
+		"holdfast test --setup 'mysql -pPASSWORD'":                      true,
+		`holdfast test --setup 'mysql -p$DB_PASSWORD -p${PASSWORD}'`:    false,
+		`holdfast test -- env PASSWORD="$SECRET" ./job`:                 false,
+	} {
+		p := newPage(TextOptions{})
+		p.replayOfRun(command)
+		if asks := len(p.lines) > 1; asks != isHidden {
+			t.Errorf("got %q", p.lines)
+		}
+	}
+}
