@@ -22,7 +22,7 @@ func Overview(f *facts.Facts) (lines []string) {
 		none string
 	}{
 		{"request", responses(f), ""},
-		{"locks", locks(f), "none"},
+		{"locks", locks(f), noLocks(f)},
 		{"wrote", writes(f), "nothing"},
 		{"calls", calls(f), ""},
 		{"refused", refusals(f), ""},
@@ -102,6 +102,14 @@ func locks(f *facts.Facts) (items []string) {
 		isSeen[h.Key.Pattern] = true
 	}
 	return items
+}
+
+// noLocks describes a run without holds. A lock in a row may be recognized only later, when a rival is refused.
+func noLocks(f *facts.Facts) string {
+	if f.Any(func(e *trace.Event) bool { return e.Kind.IsSQL() && e.Write }) {
+		return "none recognized so far"
+	}
+	return "none"
 }
 
 // writes begins with the data that the invariant reads, and goes on with the data that is written under a lock.
