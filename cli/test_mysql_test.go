@@ -91,6 +91,9 @@ func TestOwnMySQL(t *testing.T) {
 	t.Run("errors", func(t *testing.T) {
 		const dump = `mysql -e "CREATE TABLE t (a text) COLLATE utf8mb4_0900_ai_ci"`
 		search(t, "--mysql", "--migrate", dump, "--", "true").want(t, reports.ExitError, "Install MySQL 8")
+		const load = `mysql -h127.0.0.1 --local-infile -e "CREATE TABLE t (a text); ` +
+			`LOAD DATA LOCAL INFILE '/dev/null' INTO TABLE t"`
+		search(t, "--mysql", "--migrate", load, "--", "true").want(t, reports.ExitError, "LOAD DATA LOCAL")
 		search(t, "--mysql", "--mysql-setting", "no_such=1", "--", "true").want(t, reports.ExitError, "no_such")
 		search(t, "--", "mysql", "-hdb", "-e", "SELECT 1").want(t, reports.ExitUnknown, "start it with --mysql")
 		search(t, "--mysql", "--mysql-setting", "datadir=/", "--", "true").

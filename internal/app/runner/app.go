@@ -94,7 +94,7 @@ type Actor interface {
 // are not decoded.
 type RealTimer interface {
 	// UseRealTime selects that way for all further runs, and reports whether this is a change.
-	UseRealTime() bool
+	UseRealTime(reason string) bool
 }
 
 // Instance is an actor that has started.

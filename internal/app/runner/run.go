@@ -289,10 +289,10 @@ func (r *run) finishRealServers(err error) error {
 	case errors.Is(failed, errors.ErrUnsupported): // whatever else went wrong may follow from it
 		_, isOfProtocol := errors.AsType[wire.Unsupported](failed)
 		mayRepeat := isOfProtocol && !r.setting.Cloned
-		if command, ok := r.failedCommand.(RealTimer); ok && mayRepeat && command.UseRealTime() {
+		r.Unknown = r.app.redact(failed.Error())
+		if command, ok := r.failedCommand.(RealTimer); ok && mayRepeat && command.UseRealTime(r.Unknown) {
 			r.restart.Store(true)
 		}
-		r.Unknown = r.app.redact(failed.Error())
 		return nil
 	case failed != nil:
 		return failed

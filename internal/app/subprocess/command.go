@@ -15,6 +15,8 @@ type Command struct {
 	*Program
 	guard *guard
 	mode  mode
+	// realTimeReason is why [Command.UseRealTime] was called, or "".
+	realTimeReason string
 	// connected is true once it has made a request in virtual time. Only then is it worth a copy.
 	connected bool
 	// tried is true once a success has been followed by a trial. One shows what the command wants.
@@ -81,9 +83,9 @@ func (m *Command) noteUnobserved(c *runner.Client) {
 }
 
 // UseRealTime implements [runner.RealTimer].
-func (m *Command) UseRealTime() bool {
+func (m *Command) UseRealTime(reason string) bool {
 	isChange := m.mode != realTime
-	m.mode = realTime
+	m.mode, m.realTimeReason = realTime, reason
 	return isChange
 }
 

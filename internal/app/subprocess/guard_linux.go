@@ -46,7 +46,9 @@ const dnsPort = 53
 // answer allows or refuses the connection that a process waits for. redis is the address of the
 // simulated Redis, and socketDir has the database's socket unless it is empty. bypassed is true if the process would
 // lack the preload library in virtual time: it is statically linked, or its environment was cleared.
-func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string) (bypassed bool, err error) {
+func (g *guard) answer(
+	c *runner.Client, redis netip.AddrPort, socketDir string, refuse func(address string),
+) (bypassed bool, err error) {
 	call, ok := g.thread.receive()
 	if !ok {
 		return false, nil
@@ -63,7 +65,7 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string)
 		allowed = true
 	case !ip.IsValid():
 		if path != "" && !isSystemSocket(path) {
-			refuse(c, path)
+			refuse(path)
 		}
 	case ip.Port() == dnsPort:
 		allowed = g.needsDNS
@@ -71,7 +73,7 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string)
 	case ip == redis, slices.Contains(g.servers, ip):
 		allowed = true
 	case !g.isOtherLoopback(ip):
-		refuse(c, ip.String())
+		refuse(ip.String())
 	}
 	if !g.thread.respond(call, allowed) { // the process has ended, or will ask again
 		return false, nil
@@ -79,11 +81,14 @@ func (g *guard) answer(c *runner.Client, redis netip.AddrPort, socketDir string)
 	return cleared || !bytes.Contains(maps, []byte("/libc")), err
 }
 
-func refuse(c *runner.Client, address string) {
+func (m *Command) refuse(c *runner.Client, address string) {
 	reason := fmt.Sprintf("%s connects to %s, which was refused. If that is a test server, name its TCP address with "+
 		"--real; a command that runs in real time finds Redis only at REDIS_URL", c.CommandName(), address)
 	if c.Database != "" {
 		reason += ", and " + c.Database.Title() + " only at " + c.DatabaseVariables()
+	}
+	if m.realTimeReason != "" {
+		reason = m.realTimeReason + ". In a second attempt, in real time, " + reason
 	}
 	c.Unknown(reason)
 }
