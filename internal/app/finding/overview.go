@@ -159,7 +159,7 @@ func lastLines(f *facts.Facts) (events []int) {
 	isDone := map[int]bool{}
 	for i := range slices.Backward(f.Events) {
 		e := &f.Events[i]
-		beginsStackTrace := strings.HasPrefix(e.Shown, "Traceback (")
+		beginsStackTrace := format.BeginsTraceback(e.Shown)
 		isClutter := e.Got(trace.Detail|trace.AccessLog|trace.Markup) || e.IsStartup() || beginsStackTrace
 		if e.Kind != trace.Output || isClutter || isDone[e.Worker] {
 			continue

@@ -15,6 +15,9 @@ var (
 // IsErrorMessage reports whether a line has the message of a stack trace or of a failed test.
 func IsErrorMessage(line string) bool { return errorMessage.MatchString(line) }
 
+// BeginsTraceback reports whether a line is the first of a stack trace in Python.
+func BeginsTraceback(line string) bool { return strings.HasPrefix(line, "Traceback (") }
+
 // IsStackFrame reports whether a line is a part of a stack trace that has nothing about the data.
 func IsStackFrame(line string) bool { return stackFrame.MatchString(line) }
 

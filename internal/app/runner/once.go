@@ -3,10 +3,10 @@ package runner
 import (
 	"fmt"
 	"iter"
-	"regexp"
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -35,25 +35,28 @@ func (l printedLine) mirrors(other printedLine) bool {
 	return l.client == other.client && l.at == other.at && l.isError != other.isError
 }
 
-// pythonException matches the last line of a traceback, whatever the name of the exception's class is.
-var pythonException = regexp.MustCompile(`^[\w.]+: `)
-
 // linesOfWork yields the printed lines without the messages of exceptions, which name work that has failed. The message
 // with which a worker crashes may have several lines. The caller holds the mutex.
 func (r *run) linesOfWork() iter.Seq[printedLine] {
 	return func(yield func(printedLine) bool) {
-		thrown := map[*Client]time.Duration{}
+		type stream struct {
+			client  *Client
+			isError bool
+		}
+		thrown, inTraceback := map[stream]time.Duration{}, map[stream]bool{}
 		for _, l := range r.printed {
-			if l.event < 0 { // it has no match
+			if l.event < 0 { // it is indented, and has no match
 				continue
 			}
-			e := &r.Events[l.event]
-			endsTraceback := l.frame != "" && pythonException.MatchString(l.text)
-			if e.Got(trace.Exception) || endsTraceback {
-				thrown[l.client] = l.at
+			// In Python, the message follows the frames, whatever the name of the exception's class is.
+			e, s := &r.Events[l.event], stream{l.client, l.isError}
+			followsFrames := inTraceback[s]
+			inTraceback[s] = format.BeginsTraceback(l.text) || (followsFrames && isPartOfStackTrace(l.text))
+			if e.Got(trace.Exception) || followsFrames {
+				thrown[s] = l.at
 				continue
 			}
-			at, hasThrown := thrown[l.client]
+			at, hasThrown := thrown[s]
 			isCrashDump := hasThrown && l.isError && l.at == at && r.Exit(e.Worker).Status != 0
 			if !isCrashDump && !yield(l) {
 				return
