@@ -52,7 +52,9 @@ func TestOnceIgnoresTheMessageOfAnException(t *testing.T) {
 	const logs = "import traceback\ntry: raise RuntimeError('not sent')\nexcept RuntimeError: traceback.print_exc()\n"
 	crashes := func(worker string) searchCase {
 		const takesLock = "while not acquire(): time.sleep(1)\ncall('GET', 'n')\nrelease()\n"
-		return searchCase{worker: takesLock + worker, once: "sent", code: judge.ExitUnknown, unknown: search.ProgramFails}
+		return searchCase{
+			worker: takesLock + worker, once: "sent", code: judge.ExitUnknown, unknown: search.ProgramFails,
+		}
 	}
 	prints := func(worker string, code int) searchCase {
 		return searchCase{worker: worker, once: "sent", plan: oneAfterTheOther, code: code}
