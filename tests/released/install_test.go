@@ -17,7 +17,7 @@ import (
 
 // install installs the libraries of a driver into the user's cache directory, unless they are there, and returns the
 // environment variables that lead to them. They are not among those of make integration, which does not need them.
-func (l libraries) install(t *testing.T, driver string) []string {
+func (l libraries) install(t testing.TB, driver string) []string {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func (l libraries) digest(driver string) []byte {
 }
 
 // commands returns the shell commands that install the libraries beside a copy of the driver.
-func (l libraries) commands(t *testing.T, driver string) (commands []string) {
+func (l libraries) commands(t testing.TB, driver string) (commands []string) {
 	has := func(name string) bool {
 		_, err := os.Stat(filepath.Join(driver, name))
 		return err == nil
@@ -82,7 +82,7 @@ func (l libraries) commands(t *testing.T, driver string) (commands []string) {
 	return commands
 }
 
-func mustRun(t *testing.T, dir string, env []string, command ...string) {
+func mustRun(t testing.TB, dir string, env []string, command ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)

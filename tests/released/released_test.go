@@ -52,7 +52,7 @@ func (b bug) verifySearches(t *testing.T, program string) {
 	b.verify(t, program, "--quick")
 }
 
-func build(t *testing.T) (program string) {
+func build(t testing.TB) (program string) {
 	needs.Programs(t, "cc", "python3", "node", "npm", "java", "redis-server")
 	program = filepath.Join(t.TempDir(), "holdfast")
 	mustRun(t, root, nil, "go", "build", "-tags", "small", "-o", program, "./cmd/holdfast")

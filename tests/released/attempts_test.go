@@ -1,0 +1,103 @@
+//go:build linux && long
+
+package released
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/usage"
+)
+
+// migrationInputs has a file that the migration reads, for each product that BenchmarkAttempts measures.
+var migrationInputs = map[string]string{"oscar": "shop.json", "netbox": "seed.py"}
+
+var planFlag = regexp.MustCompile(` --plan '?([^' \n]+)`)
+
+// BenchmarkAttempts measures a typo in a product's start command and a replay of its finding, on one core.
+// Each is measured with the migration and with the kept database.
+func BenchmarkAttempts(b *testing.B) {
+	needs.Programs(b, "curl", "psql")
+	program := build(b)
+	for _, p := range products {
+		if input, isMeasured := migrationInputs[p.name]; isMeasured {
+			b.Run(p.name, func(b *testing.B) {
+				for b.Loop() {
+					newCheckout(b, program, p).measureAttempts(input)
+				}
+				b.ReportMetric(0, "ns/op")
+			})
+		}
+	}
+}
+
+// checkout is a copy of a product's driver, with a cache of its own.
+type checkout struct {
+	b            *testing.B
+	program, dir string
+	env          []string
+}
+
+func newCheckout(b *testing.B, program string, p product) checkout {
+	driver := filepath.Join(root, p.driver())
+	c := checkout{b: b, program: program, dir: b.TempDir()}
+	if err := os.CopyFS(c.dir, os.DirFS(driver)); err != nil {
+		b.Fatal(err)
+	}
+	c.env = append(os.Environ(), "GOMAXPROCS=1", "HOLDFAST_DATABASE_CACHE="+b.TempDir())
+	c.env = append(c.env, libraries{conda: p.conda}.install(b, driver)...)
+	return c
+}
+
+func (c checkout) measureAttempts(input string) {
+	const (
+		module, typo = ".wsgi", ".wsig"
+		reused       = "reusing the migrated database"
+	)
+	c.replace("holdfast.yaml", module, typo)
+	c.attempt("typo", judge.ExitError, typo)
+	c.attempt("typo-kept", judge.ExitError, reused)
+
+	c.replace("holdfast.yaml", typo, module)
+	report := c.attempt("search-kept", judge.ExitViolation, reused, "--quick", "--first")
+	plan := planFlag.FindStringSubmatch(report)
+	if plan == nil {
+		c.b.Fatal("the report has no plan")
+	}
+	c.attempt("replay-kept", judge.ExitViolation, reused, "--plan", plan[1])
+
+	c.replace(input, "\n", "\n\n")
+	c.attempt("replay", judge.ExitViolation, "the migration runs again, because "+input, "--plan", plan[1])
+}
+
+// replace replaces the first occurrence of a text in a file.
+func (c checkout) replace(name, old, replacement string) {
+	path := filepath.Join(c.dir, name)
+	content, err := os.ReadFile(path)
+	if err != nil {
+		c.b.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(strings.Replace(string(content), old, replacement, 1)), 0o644); err != nil {
+		c.b.Fatal(err)
+	}
+}
+
+// attempt runs holdfast test, reports its CPU seconds under a name, and returns its output.
+func (c checkout) attempt(name string, wantCode int, wantText string, flags ...string) string {
+	var output strings.Builder
+	cmd := exec.CommandContext(c.b.Context(), c.program, append([]string{"test"}, flags...)...)
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = c.dir, c.env, &output, &output
+	cost, err := usage.Run(cmd)
+	c.b.Logf("%s: %.0f CPU seconds\n%s", name, cost.CPU.Seconds(), &output)
+	if cmd.ProcessState.ExitCode() != wantCode || !strings.Contains(output.String(), wantText) {
+		c.b.Fatalf("%s: got %v, want exit code %d and %q", name, err, wantCode, wantText)
+	}
+	c.b.ReportMetric(cost.CPU.Seconds(), name+"-cpu-s")
+	return output.String()
+}
