@@ -2,8 +2,8 @@ package runner
 
 import (
 	"fmt"
-	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
@@ -35,34 +35,57 @@ func (l printedLine) mirrors(other printedLine) bool {
 	return l.client == other.client && l.at == other.at && l.isError != other.isError
 }
 
-// linesOfWork yields the printed lines without the messages of exceptions, which name work that has failed. The message
-// with which a worker crashes may have several lines. The caller holds the mutex.
-func (r *run) linesOfWork() iter.Seq[printedLine] {
-	return func(yield func(printedLine) bool) {
-		type stream struct {
-			client  *Client
-			isError bool
+// stream is the standard output or the standard error of a client.
+type stream struct {
+	client  *Client
+	isError bool
+}
+
+func (l printedLine) stream() stream { return stream{l.client, l.isError} }
+
+// linesOfWork returns the printed lines without the messages of exceptions, which name work that has failed. The caller
+// holds the mutex.
+func (r *run) linesOfWork() (work []printedLine) {
+	thrown, inTraceback := map[stream]time.Duration{}, map[stream]bool{}
+	for _, l := range r.printed {
+		if l.event < 0 { // it is indented, and has no match
+			continue
 		}
-		thrown, inTraceback := map[stream]time.Duration{}, map[stream]bool{}
-		for _, l := range r.printed {
-			if l.event < 0 { // it is indented, and has no match
-				continue
-			}
-			// In Python, the message follows the frames, whatever the name of the exception's class is.
-			e, s := &r.Events[l.event], stream{l.client, l.isError}
-			followsFrames := inTraceback[s]
-			inTraceback[s] = format.BeginsTraceback(l.text) || (followsFrames && isPartOfStackTrace(l.text))
-			if e.Got(trace.Exception) || followsFrames {
-				thrown[s] = l.at
-				continue
-			}
-			at, hasThrown := thrown[s]
-			isCrashDump := hasThrown && l.isError && l.at == at && r.Exit(e.Worker).Status != 0
-			if !isCrashDump && !yield(l) {
-				return
-			}
+		// In Python, the message follows the frames, whatever the name of the exception's class is.
+		e, s := &r.Events[l.event], l.stream()
+		followsFrames := inTraceback[s]
+		inTraceback[s] = format.BeginsTraceback(l.text) || (followsFrames && isPartOfStackTrace(l.text))
+		if e.Got(trace.Exception) || followsFrames {
+			thrown[s] = l.at
+			work = r.withoutHeading(work, l)
+			continue
+		}
+		// The message with which a worker crashes may have several lines.
+		at, hasThrown := thrown[s]
+		isCrashDump := hasThrown && l.isError && l.at == at && r.Exit(e.Worker).Status != 0
+		if !isCrashDump {
+			work = append(work, l)
 		}
 	}
+	return work
+}
+
+// withoutHeading removes the line with which a log record quotes an exception before its stack trace, as Celery's
+// "Task send raised unexpected: RuntimeError('not sent')" does.
+func (r *run) withoutHeading(earlier []printedLine, exception printedLine) []printedLine {
+	const maxDistance = 20 // it leaves room for the lines between chained exceptions
+	_, message, _ := strings.Cut(withoutEscapes(exception.text), ": ")
+	if len(r.matchesIn(printedLine{text: message})) == 0 {
+		return earlier
+	}
+	for i := len(earlier) - 1; i >= max(0, len(earlier)-maxDistance); i-- {
+		l := earlier[i]
+		isSameRecord := l.stream() == exception.stream() && l.at == exception.at
+		if isSameRecord && strings.Contains(l.text, message) {
+			return slices.Delete(earlier, i, i+1)
+		}
+	}
+	return earlier
 }
 
 // checkOnce sets Broken if a match of --once was printed twice. Servers, request commands and calls are counted
@@ -78,7 +101,7 @@ func (r *run) checkOnce() {
 		isWorker, isCall bool
 	}
 	seen, reported := map[source][]printedLine{}, map[int]bool{}
-	for l := range r.linesOfWork() {
+	for _, l := range r.linesOfWork() {
 		for _, match := range r.matchesIn(l) {
 			key := source{match, l.client.isWorker(), l.isCall}
 			reported[r.Events[l.event].Worker] = true

@@ -50,6 +50,9 @@ func TestOnceCountsARecordOnBothStreamsOnce(t *testing.T) {
 
 func TestOnceIgnoresTheMessageOfAnException(t *testing.T) {
 	const logs = "import traceback\ntry: raise RuntimeError('not sent')\nexcept RuntimeError: traceback.print_exc()\n"
+	// Celery's record of a failed task has the message twice.
+	const record = "import logging\ntry: raise RuntimeError('not sent')\n" +
+		"except RuntimeError as e: logging.exception('Task raised unexpected: %r', e)\n"
 	crashes := func(worker string) searchCase {
 		const takesLock = "while not acquire(): time.sleep(1)\ncall('GET', 'n')\nrelease()\n"
 		return searchCase{
@@ -63,6 +66,10 @@ func TestOnceIgnoresTheMessageOfAnException(t *testing.T) {
 		"a crash":             crashes("raise RuntimeError('not sent')"),
 		"several lines":       crashes("class Refused(Exception): pass\nraise Refused('not sent\\nLINE 1: sent')"),
 		"a handled exception": prints(logs+sendsOnce, judge.ExitExpected),
+		"a log record":        prints(record+sendsOnce, judge.ExitExpected),
+		"a line before":       prints("import sys\nprint('sent', file=sys.stderr)\n"+record, judge.ExitViolation),
+		"a line with its argument": prints("import logging\nlogging.error('sent 7')\n"+
+			"try: raise KeyError(7)\nexcept KeyError: logging.exception('no receipt')", judge.ExitViolation),
 		"a line that follows": prints("import sys\n"+logs+"print('sent', file=sys.stderr)", judge.ExitViolation),
 		"work before a crash": prints(sendsAgain+"\nraise RuntimeError", judge.ExitViolation),
 	})
