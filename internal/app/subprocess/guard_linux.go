@@ -43,12 +43,11 @@ func newGuard(servers []backend.Server) *guard {
 
 const dnsPort = 53
 
-// answer allows or refuses the connection that a process waits for. redis is the address of the
+// answerConnect allows or refuses the connection that a process waits for. redis is the address of the
 // simulated Redis, and socketDir has the database's socket unless it is empty. bypassed is true if the process would
 // lack the preload library in virtual time: it is statically linked, or its environment was cleared.
-func (g *guard) answer(
-	c *runner.Client, redis netip.AddrPort, socketDir string, refuse func(address string),
-) (bypassed bool, err error) {
+func (m *Command) answerConnect(c *runner.Client, redis netip.AddrPort, socketDir string) (bypassed bool, err error) {
+	g := m.guard
 	call, ok := g.thread.receive()
 	if !ok {
 		return false, nil
@@ -65,7 +64,7 @@ func (g *guard) answer(
 		allowed = true
 	case !ip.IsValid():
 		if path != "" && !isSystemSocket(path) {
-			refuse(path)
+			m.refuse(c, path)
 		}
 	case ip.Port() == dnsPort:
 		allowed = g.needsDNS
@@ -73,7 +72,7 @@ func (g *guard) answer(
 	case ip == redis, slices.Contains(g.servers, ip):
 		allowed = true
 	case !g.isOtherLoopback(ip):
-		refuse(ip.String())
+		m.refuse(c, ip.String())
 	}
 	if !g.thread.respond(call, allowed) { // the process has ended, or will ask again
 		return false, nil

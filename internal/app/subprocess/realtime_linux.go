@@ -65,9 +65,8 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 		return 0, false, err
 	}
 	defer child.Tie(pid)()
-	refuse := func(address string) { m.refuse(c, address) }
 	status, err = forward(c, pid, relays, thread.listener, func() error {
-		bypasses, err := m.guard.answer(c, address, socketDir, refuse)
+		bypasses, err := m.answerConnect(c, address, socketDir)
 		bypassed = bypassed || bypasses
 		return err
 	})
