@@ -35,7 +35,10 @@ func (k *rowKeys) of(row *trace.Row) trace.Key {
 	if row.Key == 0 {
 		return rowKey(row, k.nameByValues(row))
 	}
-	known := cmp.Or(k.byIndex[row.RowID], k.predecessor(row), &keyedRow{key: rowKey(row, fmt.Sprint(" ", row.Key))})
+	known := cmp.Or(k.byIndex[row.RowID], k.predecessor(row))
+	if known == nil {
+		known = &keyedRow{key: rowKey(row, fmt.Sprint(" ", row.Key))}
+	}
 	known.unique = row.Unique
 	k.byIndex[row.RowID] = known
 	for _, values := range row.Unique {
