@@ -1,6 +1,7 @@
 package program
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -55,9 +56,13 @@ const (
 	CountEntries     = "SELECT count(*) FROM journal"
 )
 
+// lockTables are created first, with the key that the dimension rowkey chooses.
+var lockTables = []string{
+	"CREATE TABLE locks (%s, owner text, locked_until timestamptz, locked_at timestamptz)",
+	"CREATE TABLE leases (%s, owner text, expires timestamptz)",
+}
+
 var schema = []string{
-	"CREATE TABLE locks (name text PRIMARY KEY, owner text, locked_until timestamptz, locked_at timestamptz)",
-	"CREATE TABLE leases (name text PRIMARY KEY, owner text, expires timestamptz)",
 	"CREATE TABLE accounts (name text PRIMARY KEY, balance bigint)",
 	"CREATE TABLE journal (id serial PRIMARY KEY, entry text)",
 	"INSERT INTO accounts VALUES ('a', 0), ('b', 0)",
@@ -75,10 +80,15 @@ func isSQL(request string) bool {
 
 // Migrate creates the tables in an empty database.
 func (p *Process) Migrate(h Host) error {
-	for _, statement := range schema {
-		if isLockTable := strings.Contains(statement, "owner text"); isLockTable && p.RowKey == Surrogate {
-			statement = strings.Replace(statement, "name text PRIMARY KEY", "id serial PRIMARY KEY, name text UNIQUE", 1)
-		}
+	key := "name text PRIMARY KEY"
+	if p.RowKey == Surrogate {
+		key = "id serial PRIMARY KEY, name text UNIQUE"
+	}
+	var statements []string
+	for _, table := range lockTables {
+		statements = append(statements, fmt.Sprintf(table, key))
+	}
+	for _, statement := range append(statements, schema...) {
 		if _, err := h.Send(Request{Statement: statement, Vars: Vars{"$name": p.Name}}); err != nil {
 			return err
 		}
