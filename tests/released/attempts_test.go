@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,20 +61,22 @@ func (c checkout) measureAttempts(input string) {
 		module, typo = ".wsgi", ".wsig"
 		reused       = "reusing the migrated database"
 	)
+	// A server that does not start is an error if it is the only program, and otherwise an unknown result.
+	noVerdict, violation := []int{judge.ExitError, judge.ExitUnknown}, []int{judge.ExitViolation}
 	c.replace("holdfast.yaml", module, typo)
-	c.attempt("typo", judge.ExitError, typo)
-	c.attempt("typo-kept", judge.ExitError, reused)
+	c.attempt("typo", noVerdict, typo)
+	c.attempt("typo-kept", noVerdict, reused)
 
 	c.replace("holdfast.yaml", typo, module)
-	report := c.attempt("search-kept", judge.ExitViolation, reused, "--quick", "--first")
+	report := c.attempt("search-kept", violation, reused, "--quick", "--first")
 	plan := planFlag.FindStringSubmatch(report)
 	if plan == nil {
 		c.b.Fatal("the report has no plan")
 	}
-	c.attempt("replay-kept", judge.ExitViolation, reused, "--plan", plan[1])
+	c.attempt("replay-kept", violation, reused, "--plan", plan[1])
 
 	c.replace(input, "\n", "\n\n")
-	c.attempt("replay", judge.ExitViolation, "the migration runs again, because "+input, "--plan", plan[1])
+	c.attempt("replay", violation, "the migration runs again, because "+input, "--plan", plan[1])
 }
 
 // replace replaces the first occurrence of a text in a file.
@@ -89,14 +92,14 @@ func (c checkout) replace(name, old, replacement string) {
 }
 
 // attempt runs holdfast test, reports its CPU seconds under a name, and returns its output.
-func (c checkout) attempt(name string, wantCode int, wantText string, flags ...string) string {
+func (c checkout) attempt(name string, wantCodes []int, wantText string, flags ...string) string {
 	var output strings.Builder
 	cmd := exec.CommandContext(c.b.Context(), c.program, append([]string{"test"}, flags...)...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = c.dir, c.env, &output, &output
 	cost, err := usage.Run(cmd)
 	c.b.Logf("%s: %.0f CPU seconds\n%s", name, cost.CPU.Seconds(), &output)
-	if cmd.ProcessState.ExitCode() != wantCode || !strings.Contains(output.String(), wantText) {
-		c.b.Fatalf("%s: got %v, want exit code %d and %q", name, err, wantCode, wantText)
+	if !slices.Contains(wantCodes, cmd.ProcessState.ExitCode()) || !strings.Contains(output.String(), wantText) {
+		c.b.Fatalf("%s: got %v, want an exit code in %d and %q", name, err, wantCodes, wantText)
 	}
 	c.b.ReportMetric(cost.CPU.Seconds(), name+"-cpu-s")
 	return output.String()
