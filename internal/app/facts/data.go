@@ -227,7 +227,7 @@ func (f *Facts) Conflict() (best []Use) {
 	}
 	unrelated := f.UnrelatedRequests()
 	for _, uses := range f.Data() {
-		uses = slices.DeleteFunc(slices.Clone(uses), func(u Use) bool { return u.Futile })
+		uses = f.withoutReadBacks(slices.DeleteFunc(slices.Clone(uses), func(u Use) bool { return u.Futile }))
 		for i := 1; i < len(uses); i++ {
 			a, b := uses[i-1], uses[i]
 			if f.workerOf(a) != f.workerOf(b) && (a.Writes || b.Writes) && !unrelated[a.Event] {
@@ -236,6 +236,18 @@ func (f *Facts) Conflict() (best []Use) {
 		}
 	}
 	return best
+}
+
+// withoutReadBacks removes the reads that directly follow a write of the same worker, as when an ORM refreshes a row.
+func (f *Facts) withoutReadBacks(uses Data) (rest Data) {
+	var last Use
+	for _, use := range uses {
+		isReadBack := use.Reads && last.Writes && f.workerOf(use) == f.workerOf(last)
+		if !isReadBack {
+			rest, last = append(rest, use), use
+		}
+	}
+	return rest
 }
 
 func count(holds bool) int {
