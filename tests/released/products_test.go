@@ -34,7 +34,7 @@ var products = []product{
 		judgment: "The webhook is also called if the commit fails. This shows " +
 			"[in real time](../../tests/released/testdata/products/netbox/confirm.sh) too. Its maintainers have fixed " +
 			"[other rollbacks](" + github + "netbox-community/netbox/pull/23017); no report of this one was found",
-		quick: "12", full: "12",
+		quick: "40", full: "not measured",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
@@ -55,6 +55,6 @@ var products = []product{
 		programs: "gunicorn", invariant: "no more is allocated than is in stock", cause: causes.Race,
 		judgment: "Nothing locks the stock between its check and the order, as " +
 			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
-		quick: "0.9", full: "0.9",
+		quick: "2.5", full: "not measured",
 	},
 }
