@@ -30,9 +30,14 @@ func (r *run) matchesIn(l printedLine) []string {
 	return found
 }
 
+// coincidesWith reports whether one client has printed both lines at the same instant.
+func (l printedLine) coincidesWith(other printedLine) bool {
+	return l.client == other.client && l.at == other.at
+}
+
 // mirrors reports whether two lines may be one record of a logger that writes to both streams.
 func (l printedLine) mirrors(other printedLine) bool {
-	return l.client == other.client && l.at == other.at && l.isError != other.isError
+	return l.coincidesWith(other) && l.isError != other.isError
 }
 
 // stream is the standard output or the standard error of a client.
@@ -74,14 +79,18 @@ func (r *run) linesOfWork() (work []printedLine) {
 // "Task send raised unexpected: RuntimeError('not sent')" does.
 func (r *run) withoutHeading(earlier []printedLine, exception printedLine) []printedLine {
 	const maxDistance = 20 // it leaves room for the lines between chained exceptions
-	_, message, _ := strings.Cut(withoutEscapes(exception.text), ": ")
-	if len(r.matchesIn(printedLine{text: message})) == 0 {
+	hasMatch := func(text string) bool { return len(r.matchesIn(printedLine{text: text})) > 0 }
+	class, message, _ := strings.Cut(withoutEscapes(exception.text), ": ")
+	if !hasMatch(message) {
 		return earlier
 	}
+	// Python's repr names the class without its module, and its arguments may be spelled unlike the message.
+	constructor := class[strings.LastIndex(class, ".")+1:] + "("
 	for i := len(earlier) - 1; i >= max(0, len(earlier)-maxDistance); i-- {
 		l := earlier[i]
-		isSameRecord := l.stream() == exception.stream() && l.at == exception.at
-		if isSameRecord && strings.Contains(l.text, message) {
+		_, arguments, _ := strings.Cut(l.text, constructor)
+		quotesException := strings.Contains(l.text, message) || hasMatch(arguments)
+		if l.coincidesWith(exception) && l.isError == exception.isError && quotesException {
 			return slices.Delete(earlier, i, i+1)
 		}
 	}

@@ -70,6 +70,10 @@ func TestOnceIgnoresTheMessageOfAnException(t *testing.T) {
 		"a line before":       prints("import sys\nprint('sent', file=sys.stderr)\n"+record, judge.ExitViolation),
 		"a line with its argument": prints("import logging\nlogging.error('sent 7')\n"+
 			"try: raise KeyError(7)\nexcept KeyError: logging.exception('no receipt')", judge.ExitViolation),
+		"a record with escapes": prints(strings.Replace(record, "'not sent'", `'"a" isn\'t sent'`, 1)+sendsOnce,
+			judge.ExitExpected),
+		"a record with an errno": prints(strings.NewReplacer("Runtime", "OS", "('not", "(5, 'not").Replace(record)+
+			sendsOnce, judge.ExitExpected),
 		"a line that follows": prints("import sys\n"+logs+"print('sent', file=sys.stderr)", judge.ExitViolation),
 		"work before a crash": prints(sendsAgain+"\nraise RuntimeError", judge.ExitViolation),
 	})
