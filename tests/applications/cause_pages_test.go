@@ -51,7 +51,7 @@ func fixOf(t *testing.T, p incidents.Pair) causepage.Fix {
 	}
 	const context = 5
 	return causepage.Fix{
-		Caption:  fmt.Sprintf("the fix of [%s](../../%s)", file, path.Join(incidents.Dir, p.Name, file)),
+		Caption:  fmt.Sprintf("the fix of `%s`", file),
 		Language: "diff", Code: causepage.Diff(read(file), read("fixed"+path.Ext(file)), context),
 	}
 }
