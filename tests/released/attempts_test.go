@@ -46,13 +46,8 @@ type checkout struct {
 }
 
 func newCheckout(b *testing.B, program string, p product) checkout {
-	driver := filepath.Join(root, p.driver())
 	c := checkout{b: b, program: program, dir: b.TempDir()}
-	if err := os.CopyFS(c.dir, os.DirFS(driver)); err != nil {
-		b.Fatal(err)
-	}
-	c.env = append(os.Environ(), "GOMAXPROCS=1", "HOLDFAST_DATABASE_CACHE="+b.TempDir())
-	c.env = append(c.env, libraries{conda: p.conda}.install(b, driver)...)
+	c.env = append(p.deploy(b, c.dir), "GOMAXPROCS=1", "HOLDFAST_DATABASE_CACHE="+b.TempDir())
 	return c
 }
 
@@ -85,6 +80,9 @@ func (c checkout) replace(name, old, replacement string) {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		c.b.Fatal(err)
+	}
+	if !strings.Contains(string(content), old) {
+		c.b.Fatalf("%s does not contain %q", name, old)
 	}
 	if err := os.WriteFile(path, []byte(strings.Replace(string(content), old, replacement, 1)), 0o644); err != nil {
 		c.b.Fatal(err)

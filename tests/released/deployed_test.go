@@ -21,6 +21,15 @@ var (
 	shard        = flag.String("shard", "", "search only this part, such as 1/2; a part may lack the product's bug")
 )
 
+// deploy installs a product, copies its driver into a directory, and returns the environment for its test.
+func (p product) deploy(t testing.TB, dir string) []string {
+	driver := filepath.Join(root, p.driver())
+	if err := os.CopyFS(dir, os.DirFS(driver)); err != nil {
+		t.Fatal(err)
+	}
+	return append(os.Environ(), libraries{conda: p.conda}.install(t, driver)...)
+}
+
 // TestProducts searches each product up to its first bug, or to a pass, and logs the report and its cost.
 // With -artifacts, the pages of its findings are kept.
 func TestProducts(t *testing.T) {
@@ -28,10 +37,6 @@ func TestProducts(t *testing.T) {
 	program := build(t)
 	for _, p := range products {
 		t.Run(p.name, func(t *testing.T) {
-			driver, dir := filepath.Join(root, p.driver()), t.ArtifactDir()
-			if err := os.CopyFS(dir, os.DirFS(driver)); err != nil {
-				t.Fatal(err)
-			}
 			var output strings.Builder
 			cmd := exec.CommandContext(t.Context(), program, "test", "--first")
 			if !*fullSearches {
@@ -40,8 +45,8 @@ func TestProducts(t *testing.T) {
 			if *shard != "" {
 				cmd.Args = append(cmd.Args, "--shard", *shard)
 			}
-			cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &output, t.Output()
-			cmd.Env = append(os.Environ(), libraries{conda: p.conda}.install(t, driver)...)
+			cmd.Dir, cmd.Stdout, cmd.Stderr = t.ArtifactDir(), &output, t.Output()
+			cmd.Env = p.deploy(t, cmd.Dir)
 			cost, err := usage.Run(cmd)
 			t.Logf("%.0f CPU seconds\n%s", cost.CPU.Seconds(), &output)
 			want := judge.ExitExpected
