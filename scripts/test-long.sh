@@ -1,14 +1,15 @@
 #!/bin/sh
 # Runs all tests, one package at a time, and records each test and each package that passes. The next
 # call skips them as long as the source is the same, so hours of tests survive an interruption.
+# A package that has failed runs again whole, because a test that passed may have caused the failure.
 # Usage, in a module of a clone: test-long.sh TAGS PACKAGES
 #                                test-long.sh --forget
 set -euf
 go=${GO:-go}
 root=$(git rev-parse --show-toplevel)
 results=$root/_artifacts/long
-# Each line has a fingerprint, a package, and the name of a test unless the whole package has passed.
-passed=$results/passed.txt
+# Each line has a fingerprint, a package, and "passed", "failed", or "test NAME passed".
+record=$results/record.txt
 
 if [ "${1:-}" = --forget ]; then
 	rm -rf "$results"
@@ -21,75 +22,83 @@ patterns=${2:?name the packages, such as ./...}
 fingerprint() (
 	cd "$root"
 	{
-		echo "$tags|${GOFLAGS:-}|${HOLDFAST_WITHOUT_DOCKER:-}"
+		echo "$tags|${GOFLAGS:-}"
+		env | grep '^HOLDFAST_' | sort
 		git rev-parse HEAD
 		git diff --no-ext-diff --binary HEAD
 		git ls-files -z --others --exclude-standard | xargs -0 cksum /dev/null
 	} | git hash-object --stdin
 )
 
+# "go list" only warns of a pattern that matches nothing.
+for pattern in $patterns; do
+	[ -n "$("$go" list -tags "$tags" "$pattern")" ] || exit 1
+done
 # shellcheck disable=SC2086 # a list of packages
 packages=$("$go" list -tags "$tags" -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $patterns)
 if [ -z "$packages" ]; then
-	# "go list" only warns of a pattern that matches nothing.
-	# shellcheck disable=SC2086 # a list of packages
-	[ -n "$("$go" list -tags "$tags" $patterns)" ] || exit 1
 	echo "$patterns has no test"
 	exit 0
 fi
 
-# record notes a pass of $package or of one of its tests, unless the source has changed since the package began.
-record() {
+# note records a result of $package, unless the source has changed since the package began.
+note() {
 	if [ "$(fingerprint)" = "$source" ]; then
-		echo "$source $package${1:+ $1}" >>"$passed"
+		echo "$source $package $1" >>"$record"
 	else
-		echo "the source has changed, so this pass is not recorded"
+		echo "the source has changed, so this result is not recorded"
 	fi
 }
 
-# follow reads the output of "go test -v". It prints the result of each test, and records the passes.
+package_has() { grep -Fqx "$source $package $1" "$record"; }
+
+# follow reads the output of "go test -v". It prints the result of each test, and records it.
 follow() {
 	while IFS= read -r line; do
 		case $line in
 		"--- PASS: "*)
 			echo "$line"
 			name=${line#--- PASS: }
-			record "${name%% *}"
+			note "test ${name%% *} passed"
 			;;
-		"--- "* | ok* | FAIL* | *"    --- FAIL: "*) echo "$line" ;;
+		"--- FAIL: "*)
+			echo "$line"
+			note failed
+			;;
+		"--- "* | ok* | FAIL* | "panic: "* | *"    --- FAIL: "* | *"    --- SKIP: "*) echo "$line" ;;
 		esac
 	done
 }
 
 # run_package runs the tests of $package that have not passed yet, and leaves their output in $log.
 run_package() {
-	names=$(grep -F "$source $package " "$passed" | cut -d ' ' -f 3 | paste -s -d '|' -)
+	if package_has failed; then
+		echo "$package has failed before with this source, so all of its tests run again"
+		grep -Fv "$source $package " "$record" >"$record.new" || true
+		mv "$record.new" "$record"
+	fi
+	names=$(grep -F "$source $package test " "$record" | grep ' passed$' | cut -d ' ' -f 4 | paste -s -d '|' -)
+	[ -z "$names" ] || echo "$package resumes without the tests that have passed"
 	"$go" test -tags "$tags" -vet=off -count=1 -timeout=24h -v -skip "^($names)\$" "$package" 2>&1 | tee "$log" | follow
 	tail -n 1 "$log" | grep -q '^ok'
-}
-
-forget_package() {
-	grep -Fv "$source $package " "$passed" >"$passed.new" || true
-	mv "$passed.new" "$passed"
 }
 
 # go test exits normally after Ctrl-C, and some shells would then go on to the next package.
 trap 'exit 130' INT
 mkdir -p "$results"
-touch "$passed"
+touch "$record"
 failed=""
 for package in $packages; do
 	source=$(fingerprint)
 	log=$results/$(echo "$package" | tr / _).log
-	if grep -Fqx "$source $package" "$passed"; then
+	if package_has passed; then
 		echo "skip	$package	(passed before; make long-afresh runs it again)"
 	elif run_package; then
-		record
+		note passed
 	else
 		echo "the output is in $log"
 		failed="$failed $package"
-		# If no test is to blame, any of them may have caused the failure, for example by leaving a server behind.
-		grep -q '^--- FAIL: ' "$log" || forget_package
+		note failed
 	fi
 done
 

@@ -1,4 +1,4 @@
-//go:build integration
+//go:build unix && integration
 
 package repo
 
@@ -6,19 +6,22 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"syscall"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // loggingTests append a name such as a1 to $LOG. $FAILING names the test that fails, or the package whose
-// TestMain does.
+// TestMain does. $KILLING names the test during which the script is killed.
 const loggingTests = `package p
 
 import (
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
+	"time"
 )
 
 var dir, _ = os.Getwd()
@@ -38,6 +41,13 @@ func run(t *testing.T, name string) {
 	if name == os.Getenv("FAILING") {
 		t.Fail()
 	}
+	if name == os.Getenv("KILLING") {
+		// The script may not have read the result of the first test yet.
+		for record := []byte{}; len(record) == 0; time.Sleep(time.Millisecond) {
+			record, _ = os.ReadFile("../_artifacts/long/record.txt")
+		}
+		syscall.Kill(0, syscall.SIGKILL)
+	}
 }
 `
 
@@ -45,9 +55,11 @@ func TestMakeLongResumes(t *testing.T) {
 	needs.Programs(t, "git")
 	const commit = "git add . && git -c user.name=t -c user.email=t@example.com commit -q --no-gpg-sign -m t"
 	const long = `"$SCRIPT" long ./...`
+	const forget = `"$SCRIPT" --forget && `
 	const all = "a1a2b1b2"
 	dir, log := t.TempDir(), filepath.Join(t.TempDir(), "log")
 	env := append(os.Environ(), "SOURCE="+loggingTests, "LOG="+log, "SCRIPT="+root+"/scripts/test-long.sh")
+	env = append(env, "GOTMPDIR="+t.TempDir()) // a killed go command leaves its directory behind
 	for _, step := range []struct {
 		name, script string
 		// ran has the names of the tests that run.
@@ -57,21 +69,26 @@ func TestMakeLongResumes(t *testing.T) {
 		{name: "a clone with two packages", script: `git init -q && mkdir a b && echo _artifacts/ >.gitignore &&
 			printf 'module m\n' >go.mod && printf %s "$SOURCE" | tee a/p_test.go >b/p_test.go && ` + commit},
 		{name: "a failure stops no other package", script: "FAILING=a1 " + long, ran: all, fails: true},
-		{name: "only the failed test runs again", script: long, ran: "a1"},
+		{name: "the failed package runs again whole", script: long, ran: "a1a2"},
 		{name: "nothing is left", script: long},
-		{name: "starting over", script: `"$SCRIPT" --forget && ` + long, ran: all},
-		{name: "a failure outside the tests", script: `"$SCRIPT" --forget && FAILING=b ` + long, ran: all, fails: true},
+		{name: "a setting of the tests", script: "HOLDFAST_PLANS=1 " + long, ran: all},
+		{name: "starting over", script: forget + long, ran: all},
+		{name: "a failure outside the tests", script: forget + "FAILING=b " + long, ran: all, fails: true},
 		{name: "that whole package runs again", script: long, ran: "b1b2"},
+		{name: "an interruption", script: forget + "KILLING=a2 " + long, ran: "a1a2", fails: true},
+		{name: "the passed test is skipped", script: long, ran: "a2b1b2"},
 		{name: "an uncommitted change", script: "echo >>a/p_test.go && " + long, ran: all},
 		{name: "a new commit", script: commit + " && " + long, ran: all},
 		{name: "a new file", script: "echo >new && " + long, ran: all},
 		{name: "a pattern without packages", script: `mkdir c && "$SCRIPT" long ./c/...`, fails: true},
+		{name: "such a pattern beside another", script: `"$SCRIPT" long './a ./c/...'`, fails: true},
 	} {
 		if err := os.WriteFile(log, nil, 0o644); err != nil {
 			t.Fatal(err)
 		}
 		cmd := exec.Command("sh", "-c", step.script)
 		cmd.Dir, cmd.Env = dir, env
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 		out, failure := cmd.CombinedOutput()
 		ran, err := os.ReadFile(log)
 		if err != nil {
