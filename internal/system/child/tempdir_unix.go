@@ -38,6 +38,16 @@ func TempDir(parent string) (string, error) {
 	return os.MkdirTemp(root, tempPrefix)
 }
 
+// cleanerScript removes what begins with $0, once its input ends. The second attempt comes after the children have
+// died, which may still write during the first, or create a directory again after it.
+const cleanerScript = `read -r _
+set -- "$0"*
+[ -e "$1" ] || exit 0
+rm -rf -- "$@"
+sleep 1
+chmod -R u+rwX -- "$@"
+rm -rf -- "$@"`
+
 // startCleaner returns nil if there is no shell. Then only kill -9 leaves a directory behind.
 func startCleaner(prefix string) *os.File {
 	r, w, err := os.Pipe()
@@ -45,9 +55,7 @@ func startCleaner(prefix string) *os.File {
 		return nil
 	}
 	defer r.Close()
-	// The second attempt comes after the servers have died, which may still write during the first.
-	const script = `read -r _; rm -rf -- "$0"* || { sleep 1; chmod -R u+rwX -- "$0"*; rm -rf -- "$0"*; }`
-	cmd := exec.Command("/bin/sh", "-c", script, prefix)
+	cmd := exec.Command("/bin/sh", "-c", cleanerScript, prefix)
 	cmd.Stdin, cmd.Dir, cmd.Env = r, "/", []string{"PATH=/usr/bin:/bin:" + os.Getenv("PATH")}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // out of reach of Ctrl-C
 	if cmd.Start() != nil {
