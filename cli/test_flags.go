@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -166,6 +167,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(
+		checkSeparator(cmd),
 		notEmpty(cmd, "migrate", "setup", "prepare", "check", "once", "real", "redis", "stubs"),
 		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id", "procfile", "scale"),
 		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.FailOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
@@ -202,6 +204,21 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 		return err
 	}
 	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.Baseline, f.Procfile, f.Stubs}, f.Command...)...)
+}
+
+// checkSeparator rejects a flag that has taken the -- before the command for its value, as in "--once $UNSET -- job".
+func checkSeparator(cmd *cobra.Command) (err error) {
+	flags := cmd.Flags()
+	if flags.NArg() == 0 || flags.ArgsLenAtDash() >= 0 {
+		return nil
+	}
+	flags.Visit(func(flag *pflag.Flag) {
+		list, isList := flag.Value.(pflag.SliceValue)
+		if flag.Value.String() == "--" || (isList && slices.Contains(list.GetSlice(), "--")) {
+			err = usage(tryTest, "--%s needs a value before --", flag.Name)
+		}
+	})
+	return err
 }
 
 // checkStubs makes sure that the stubs are valid, and forward only to servers that the user has named.

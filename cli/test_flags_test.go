@@ -84,6 +84,23 @@ func TestRedisOption(t *testing.T) {
 	}
 }
 
+func TestARequestWithAHeaderNeedsQuotes(t *testing.T) {
+	if got := wantRefusal(t, "request:\n  - curl -H 'Accept: text/plain' localhost"); !strings.Contains(got, "quotes") {
+		t.Errorf("%q does not advise quotes", got)
+	}
+}
+
+func TestAFlagDoesNotSwallowTheSeparator(t *testing.T) {
+	for args, isRefused := range map[string]bool{
+		"--once -- job": true, "--request -- job": true, "--once -- -- job": false,
+	} {
+		_, err := parseTestFlags(t, "", strings.Fields(args)...)
+		if (err != nil) != isRefused {
+			t.Errorf("%s: got %v, want a refusal: %t", args, err, isRefused)
+		}
+	}
+}
+
 func TestTooManyRequests(t *testing.T) {
 	if _, err := parseTestFlags(t, "", slices.Repeat([]string{"--request", "a"}, 16)...); err == nil || !strings.Contains(err.Error(), "at most 15") {
 		t.Error(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
@@ -144,6 +145,10 @@ func (d *decoder) decode(path string, n ast.Node, v reflect.Value) {
 		d.decode(path, n, v.Elem())
 	case reflect.String:
 		s, ok := text(n)
+		if _, isMap := n.(ast.MapNode); isMap {
+			d.fail(path, "expected a string, got a map; %s", yamlfile.QuoteHint)
+			return
+		}
 		if !ok {
 			d.fail(path, "expected a string, got %s", describe(n))
 			return

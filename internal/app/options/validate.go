@@ -62,7 +62,7 @@ func (o *Options) checkProgram(f FrontEnd) error {
 	case o.Fenced && toleratesLimits:
 		return fmt.Errorf("%s means %s limit, and contradicts %[2]s %s: remove one", f.Name("fenced"), failOn, o.FailOn)
 	case len(o.Command) == 0 && len(o.Programs) == 0:
-		return errors.New("name the program to test after --, as in: " +
+		return errors.New("name the program to test in holdfast.yaml or after --, as in: " +
 			"holdfast test --check ./check.sh -- python3 worker.py")
 	case o.Fenced && !o.HasInvariant():
 		return fmt.Errorf("%s limit needs an invariant: state what must hold, with %s COMMAND or %s REGEX",

@@ -18,7 +18,8 @@ func checkTokens(all token.Tokens, opts Options) *Error {
 			continue
 		case token.AnchorType, token.AliasType, token.TagType:
 			if !opts.Aliases {
-				return errorAt(t, "anchors, aliases and tags are not supported in this file: write out the value")
+				return errorAt(t, "anchors, aliases and tags are not supported in this file: "+
+					"write out the value, in quotes if it begins with *, & or !")
 			}
 		case token.DocumentHeaderType, token.DocumentEndType:
 			markers++

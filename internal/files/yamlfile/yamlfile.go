@@ -13,7 +13,6 @@ import (
 	"io"
 	"reflect"
 	"strings"
-	"unicode"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
@@ -94,7 +93,7 @@ func Parse(data []byte, opts Options) (root ast.Node, problem *Error) {
 	file, err := parser.Parse(tokens, 0)
 	if err != nil {
 		e := ErrorOf(err)
-		e.Message = "invalid YAML: " + e.Message + invisibleCause(text, e.Line)
+		e.Message = "invalid YAML: " + withHint(text, e)
 		return nil, e
 	}
 	for _, doc := range file.Docs {
@@ -212,25 +211,4 @@ func checkLines(text string) *Error {
 		}
 	}
 	return nil
-}
-
-// invisibleCause describes whitespace in a line with a syntax error that editors do not show.
-func invisibleCause(text string, line int) string {
-	lines := strings.Split(text, "\n")
-	if line > len(lines) {
-		return ""
-	}
-	text = lines[line-1]
-	for i, r := range []rune(text) {
-		if r != ' ' && r != '\t' && unicode.IsSpace(r) {
-			return fmt.Sprintf("; column %d has a non-ASCII space, as in text copied from a web page: retype it", i+1)
-		}
-	}
-	if strings.HasPrefix(strings.TrimLeft(text, " "), "\t") {
-		return "; the line is indented with a tab, and YAML requires spaces"
-	}
-	if strings.Contains(text, "\t") && strings.Contains(text, `"`) {
-		return `; if there is a tab between the double quotes, write it as \t`
-	}
-	return ""
 }
