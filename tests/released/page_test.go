@@ -79,7 +79,7 @@ The last three are locks, which have no quick search.
 holdfast can run and judge these, but no search has been seen to reach them. They do not count as found.
 
 %s%s`,
-		productTables(), count(),
+		productTable(), count(),
 		table(where(bug.isFoundQuickly)),
 		table(where(func(b bug) bool { return b.isFound() && !b.isFoundQuickly() })),
 		table(where(func(b bug) bool { return b.needsHelp })),
@@ -96,19 +96,18 @@ func missedSection() string {
 
 func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
 
-func productTables() string {
-	verdicts := row("Product", "Programs", "Invariant", "Verdict", "Why it is true") + "|---|---|---|---|---|\n"
-	costs := row("Product", "CPU minutes of a quick search", "CPU minutes of a full search") + "|---|---|---|\n"
+func productTable() string {
+	verdicts := row("Product", "Programs", "Invariant", "Verdict", "Why it is true", "CPU minutes") +
+		"|---|---|---|---|---|---|\n"
 	for _, p := range products {
 		verdict := "passed"
 		if p.cause != "" {
 			verdict = causeLink(p.cause)
 		}
 		link := fmt.Sprintf("[%s](../../%s)", p.software, p.driver())
-		verdicts += row(link, p.programs, p.invariant, verdict, p.judgment)
-		costs += row(p.software, p.quick, p.full)
+		verdicts += row(link, p.programs, p.invariant, verdict, p.judgment, p.minutes)
 	}
-	return verdicts + "\n" + costs
+	return verdicts
 }
 
 func causeLink(cause causes.ID) string { return fmt.Sprintf("[%s](../causes/%[1]s.md)", cause) }
