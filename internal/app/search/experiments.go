@@ -112,10 +112,14 @@ func (o *outcome) hasSameCause(other *outcome) bool {
 
 // noteUntested notes a design limit that no experiment has confirmed for a run.
 func (c *confirmer) noteUntested(o *outcome) {
-	if o.isLimit() {
-		c.evidence.omit(BehindLimit)
-		c.evidence.limits.doubt(o.cause(), because(UnprovenLimit, c.program.Replay(&o.plan)).shownBy(o))
+	if !o.isLimit() {
+		return
 	}
+	replay := c.program.Replay(&o.plan)
+	if !c.evidence.hasOmitted(BehindLimit) {
+		c.evidence.omit(BehindLimit, replay)
+	}
+	c.evidence.limits.doubt(o.cause(), because(UnprovenLimit, replay).shownBy(o))
 }
 
 // limitProofs has the causes whose experiment was due. The reason is not set once any experiment has confirmed a cause.

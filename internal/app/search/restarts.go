@@ -149,7 +149,7 @@ func (d *driver) toleratesSecondRun(p plan.Plan) (bool, error) {
 // noteFailingRestart notes a replica that fails when it starts again, although the fault is over. Its recovery code
 // may then never have run.
 func (e *evidence) noteFailingRestart(o *outcome) {
-	isKnown := slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == RestartFails })
+	isKnown := e.hasOmitted(RestartFails)
 	isOver := o.plan.Kind() == plan.Crash || o.plan.Last().Then == plan.Restarted
 	if isKnown || len(o.plan.Faults) != 1 || !isOver {
 		return

@@ -59,6 +59,11 @@ func (e *evidence) add(r result) {
 // omit notes something that the search has not tested.
 func (e *evidence) omit(code judge.Reason, args ...any) { e.leaveOut(because(code, args...)) }
 
+// hasOmitted reports whether something is untested for a reason with this code.
+func (e *evidence) hasOmitted(code judge.Reason) bool {
+	return slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == code })
+}
+
 func (e *evidence) leaveOut(r reason) {
 	if !slices.Contains(e.untested, r) {
 		e.untested = append(e.untested, r)
@@ -114,7 +119,7 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 	planned := e.coverage.Struck() + e.coverage.Missed
 	mayBeEmptyShard := p.Shards > 1 && e.coverage.Requests > 0
 	lacksTakeover := e.takeovers.cutShort > 0 && e.takeovers.possible == 0
-	triedLongerRuns := slices.ContainsFunc(e.untested, func(r reason) bool { return r.code == TakeoversCutShort })
+	triedLongerRuns := e.hasOmitted(TakeoversCutShort)
 	mayExtendElsewhere := p.Shards > 1 && !triedLongerRuns
 	// A queue gives a job to one worker at a time, so its consumers may compete only through a redelivery.
 	contended := e.figures[finding.FigureContended] > 0 || p.planner.redelivery > 0
