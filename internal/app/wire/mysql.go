@@ -259,7 +259,7 @@ func (d *mysql) beginResult(c *mysqlCommand, f mysqlFields) bool {
 	switch f[0] {
 	case mysqlOK:
 		count := f[1:]
-		d.completeStatement(c.result, fmt.Sprintf("OK, %d changed", count.length()))
+		d.completeStatement(c.result, mysqlTag(c.result.nextStatement(), count.length()))
 		return !d.readStatus(f, false).has(mysqlMoreResults)
 	case mysqlLocalFile:
 		d.uploading = true
@@ -274,6 +274,15 @@ func (d *mysql) beginResult(c *mysqlCommand, f mysqlFields) bool {
 	}
 	d.awaitRows(c)
 	return false
+}
+
+// mysqlTag describes an OK packet. It omits the count of a statement that writes nothing itself, because "0 changed"
+// would suggest that a COMMIT has stored nothing.
+func mysqlTag(s plannedStatement, changed uint64) string {
+	if changed == 0 && s.effect == Reads {
+		return "OK"
+	}
+	return fmt.Sprintf("OK, %d changed", changed)
 }
 
 func (d *mysql) awaitRows(c *mysqlCommand) {

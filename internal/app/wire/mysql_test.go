@@ -41,6 +41,8 @@ var mysqlConversations = []conversation{
 	{"several results", MySQL, append(myLogin(0),
 		turn{my(0, "\x03CALL p()"), "CALL p()", myColumns("n") + myEOF(0) + my(4, "\x017") + myEOF(mysqlMoreResults) + myOK(0, 0), []string{"7"}},
 		turn{my(0, "\x0e") + my(0, "\x03DO 1; DO 2"), "DO 1; DO 2", myOK(0, 0) + myOK(1, mysqlMoreResults) + myOK(2, 0), []string{"OK, 2 changed"}},
+		turn{my(0, "\x03DELETE FROM t"), "DELETE FROM t", myOK(0, 0), []string{"OK, 0 changed"}},
+		turn{my(0, "\x03COMMIT"), "COMMIT", myOK(0, 0), []string{"OK"}},
 		turn{my(0, "\x03TABLE t"), "TABLE t", myColumns("n") + myEOF(0) + myEOF(0), []string{"no rows"}},
 		turn{my(0, "\x03TABLE t"), "TABLE t", myColumns("n") + myEOF(0) + my(4, "\x00") + my(5, "\xfb") + myEOF(0), []string{"2 rows"}},
 		turn{my(0, "\x03DO 1"), "DO 1", my(1, "\xff\xff\xffprogress") + my(1, "\xff\x26\x04#23000Duplicate entry 'Zq7'Zq7' for key 'a'"), []string{"ERROR: Duplicate entry '?'"}},
