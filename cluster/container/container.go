@@ -31,13 +31,11 @@ import (
 	"time"
 
 	"github.com/moby/moby/api/types/network"
-	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 	tcnetwork "github.com/testcontainers/testcontainers-go/network"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // bound is the timeout of one engine operation. Each takes well under a second on an idle machine.
@@ -216,20 +214,8 @@ func (p *Place) Close() error {
 	}
 	all.Wait()
 	if p.net != nil {
-		errs = append(errs, removeNetwork(ctx, p.api, p.net.ID))
+		_, err := removeNetwork(ctx, p.api, p.net.ID, detachTime)
+		errs = append(errs, err)
 	}
 	return errors.Join(append(errs, p.api.Close())...)
-}
-
-// removeNetwork removes a network, retrying while the engine is still detaching the last container.
-func removeNetwork(ctx context.Context, api *engine, id string) error {
-	for {
-		_, err := api.NetworkRemove(ctx, id, client.NetworkRemoveOptions{})
-		if err == nil || isGone(err) {
-			return nil
-		}
-		if !strings.Contains(err.Error(), "active endpoints") || wait.For(ctx, 50*time.Millisecond) != nil {
-			return fmt.Errorf("remove the network of the containers: %w", err)
-		}
-	}
 }

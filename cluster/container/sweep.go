@@ -9,10 +9,12 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/moby/moby/client"
 
 	"github.com/holdfast-io/holdfast/internal/system/child"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // The labels of everything that a run creates. A PID alone is not enough: it is reused over time, and
@@ -137,27 +139,61 @@ func sweep(ctx context.Context, api *engine, here processIdentity) ([]Thing, err
 	}
 	var removed []Thing
 	var errs []error
+	var patience time.Duration
 	for _, t := range all { // containers first: a network cannot be removed before them
 		if !orphaned(t.Labels, here) {
 			continue
 		}
-		if err := t.remove(ctx, api); err != nil {
-			errs = append(errs, fmt.Errorf("remove %s: %w", t, err))
-			continue
+		isRemoved := true
+		if t.Kind == "network" {
+			isRemoved, err = removeNetwork(ctx, api, t.ID, patience)
+		} else {
+			patience, err = detachTime, removeContainer(ctx, api, t.ID)
 		}
-		removed = append(removed, t)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("remove %s: %w", t, err))
+		} else if isRemoved {
+			removed = append(removed, t)
+		}
 	}
 	return removed, errors.Join(errs...)
 }
 
-func (t Thing) remove(ctx context.Context, api *engine) error {
-	if t.Kind == "network" {
-		return removeNetwork(ctx, api, t.ID)
-	}
-	_, err := api.ContainerRemove(ctx, t.ID, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
+func removeContainer(ctx context.Context, api *engine, id string) error {
+	_, err := api.ContainerRemove(ctx, id, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
 	// A concurrent sweep may have removed it, or be removing it.
 	if err != nil && !isGone(err) && !strings.Contains(err.Error(), "already in progress") {
 		return err
 	}
 	return nil
+}
+
+// detachTime is how long the engine may need to detach a removed container from its network.
+const detachTime = 10 * time.Second
+
+// removeNetwork removes a network, retrying while the engine is still detaching the last container.
+//
+// Docker can lose count of a network's endpoints, and then keeps the network until the engine restarts. That affects
+// no run. So once patience has run out, an empty network is left for a later sweep, without an error.
+func removeNetwork(ctx context.Context, api *engine, id string, patience time.Duration) (isRemoved bool, _ error) {
+	began := time.Now()
+	for {
+		_, err := api.NetworkRemove(ctx, id, client.NetworkRemoveOptions{})
+		if err == nil || isGone(err) {
+			return true, nil
+		}
+		hasEndpoints := strings.Contains(err.Error(), "active endpoints")
+		if hasEndpoints && time.Since(began) >= patience && isEmptyNetwork(ctx, api, id) {
+			return false, nil
+		}
+		if !hasEndpoints || wait.For(ctx, 50*time.Millisecond) != nil {
+			return false, fmt.Errorf("remove the network of the containers: %w", err)
+		}
+	}
+}
+
+// isEmptyNetwork reports whether the engine confirms that no container is attached to a network.
+func isEmptyNetwork(ctx context.Context, api *engine, id string) bool {
+	found, err := api.NetworkInspect(ctx, id, client.NetworkInspectOptions{})
+	return err == nil && len(found.Network.Containers) == 0
 }
