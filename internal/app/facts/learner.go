@@ -184,7 +184,7 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 		return f.LockAt(i) == h.Key && (f.Events[i].Write || h.IsClaim() || f.isRefusedByLook(i, h))
 	})
 	l.RefusesSecond = l.RefusesSecond || (!h.shared && slices.ContainsFunc(f.Refused, func(i int) bool {
-		return i > h.Acquire && i < h.End && f.leadsToAcquire(i, h)
+		return f.mayArriveAfterAcquire(i, h) && i < h.End && f.leadsToAcquire(i, h)
 	}))
 	if h.IsRenewed() && h.Ending != Expired {
 		l.Renewed = true

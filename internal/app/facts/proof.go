@@ -82,7 +82,7 @@ func (p *Proof) learnFromRivals(f *Facts, h *Hold) {
 	compared := map[int]bool{}
 	for _, i := range f.Refused {
 		rival := &f.Events[i]
-		isDuringHold := f.LockAt(i) == h.Key && i >= h.Acquire && rival.At <= h.To
+		isDuringHold := f.LockAt(i) == h.Key && f.mayArriveAfterAcquire(i, h) && rival.At <= h.To
 		if !isDuringHold || compared[rival.Worker] || !f.isAttempt(i, h) {
 			continue
 		}
@@ -95,6 +95,15 @@ func (p *Proof) learnFromRivals(f *Facts, h *Hold) {
 		compared[rival.Worker] = true
 		p.compare(f, h, work, f.sitesAfter(i, h.Key))
 	}
+}
+
+// mayArriveAfterAcquire reports whether the server may have got a request after the acquire of a hold. Events are in
+// the order of sending, and the network can let an acquire overtake the request of a rival.
+func (f *Facts) mayArriveAfterAcquire(request int, h *Hold) bool {
+	if request < h.Acquire {
+		return f.Events[request].End() > h.From
+	}
+	return request != h.Acquire
 }
 
 // compare adds what follows from the work of a holder and of a worker that it has refused.
