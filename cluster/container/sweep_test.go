@@ -57,9 +57,9 @@ func TestCloseWithANetworkThatHasEndpoints(t *testing.T) {
 		engine           stubbornEngine
 		isRemoved, fails bool
 	}{
-		"a container is being detached": {engine: stubbornEngine{refusals: 20}, isRemoved: true},
-		"the engine has lost count":     {engine: stubbornEngine{refusals: math.MaxInt}},
-		"a container stays":             {engine: stubbornEngine{refusals: math.MaxInt, attached: attached}, fails: true},
+		"a detach is pending": {engine: stubbornEngine{refusals: 20}, isRemoved: true},
+		"the count is stale":  {engine: stubbornEngine{refusals: math.MaxInt}},
+		"a container stays":   {engine: stubbornEngine{refusals: math.MaxInt, attached: attached}, fails: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := Place{api: &engine{APIClient: &c.engine}, net: &testcontainers.DockerNetwork{ID: "n"}}
