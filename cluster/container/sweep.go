@@ -148,7 +148,8 @@ func sweep(ctx context.Context, api *engine, here processIdentity) ([]Thing, err
 		if t.Kind == "network" {
 			isRemoved, err = removeNetwork(ctx, api, t.ID, patience)
 		} else {
-			patience, err = detachTime, removeContainer(ctx, api, t.ID)
+			err = removeContainer(ctx, api, t.ID)
+			patience = detachTime // its network may still count it
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("remove %s: %w", t, err))
