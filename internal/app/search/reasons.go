@@ -239,7 +239,7 @@ var wording = map[judge.Reason]string{
 	NoPairs:          "two faults in one run: they need a third worker, with --workers 3 or --scale NAME=3",
 	UnconfirmedLimit: "a design limit that was not confirmed: a failure did not occur again in %s",
 	BehindLimit: "whether a bug hides behind a design limit: " +
-		"a run that looks like one could not be confirmed. To see it, add --show-limits to: %s",
+		"a failure looks like that limit, but could not be confirmed. To see the steps, add --show-limits to: %s",
 	BehindKnownBug: "whether a second bug hides behind the known one: " +
 		"other runs break the invariant too, and may have another cause. Fix the known one first",
 	SideConnection: "what the program does with %s: %s",
