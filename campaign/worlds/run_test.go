@@ -37,14 +37,14 @@ func runJobs(t *testing.T, root string, jobs []store.Job, width int, right func(
 		if right(i, r) {
 			continue
 		}
-		stall, explained := stalled.Explains(histories[i], accuses(r))
+		stall, explained := explainingStall(r, histories[i])
 		if !explained {
 			continue
 		}
 		j := jobs[i]
 		j.TTL = time.Duration(r.TTLNanos) + max(3*time.Second, time.Duration(r.TTLNanos))
-		t.Logf("%s / %s in the world %s said %s %v %s, after %s: again with a TTL of %v\n%s",
-			j.Scenario, j.Lock, j.World, outcome(r), r.Mismatches, r.Error, stall, j.TTL, complaints(r))
+		t.Logf("%s / %s in the world %s said %s %v, after %s: again with a TTL of %v\n%s",
+			j.Scenario, j.Lock, j.World, outcome(r), r.Mismatches, stall, j.TTL, complaints(r))
 		places, again = append(places, i), append(again, j)
 		fmt.Fprintf(&twice, "\n  repeated: %s / %s in the %s world, where %s", j.Scenario, j.Lock, j.World, stall)
 	}
@@ -54,6 +54,26 @@ func runJobs(t *testing.T, root string, jobs []store.Job, width int, right func(
 	}
 	t.Logf("%d runs took %v%s", len(jobs), time.Since(began).Round(time.Second), &twice)
 	return runs
+}
+
+// explainingStall describes the stall that explains the wrong result of a run, if there is one. No stall explains an
+// error, because a second run would hide a fault in the setup or the cleanup of the servers.
+func explainingStall(r reports.Run, h *history.History) (stall string, ok bool) {
+	if r.Error != "" {
+		return "", false
+	}
+	return stalled.Explains(h, accuses(r))
+}
+
+func TestAStallExplainsNoError(t *testing.T) {
+	stall := history.Event{Stall: &history.Stall{On: "c1", Lost: time.Second}}
+	h := &history.History{Header: history.Header{TTL: time.Second}, Events: []history.Event{stall}}
+	if _, ok := explainingStall(reports.Run{}, h); !ok {
+		t.Error("a stall of a whole TTL does not explain a wrong result")
+	}
+	if why, ok := explainingStall(reports.Run{Error: "the network is still in use"}, h); ok {
+		t.Errorf("an error is explained: %s", why)
+	}
 }
 
 // accuses reports whether a run has a violation that its scenario does not expect.

@@ -12,7 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/stalled"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -44,7 +43,7 @@ func TestParityOfVirtualServers(t *testing.T) {
 		stall, explained := "", false
 		same := agree(virtual, real[i])
 		if !same {
-			stall, explained = stalled.Explains(histories[i], accuses(real[i]))
+			stall, explained = explainingStall(real[i], histories[i])
 		}
 		if !asExpected(i, virtual) || !same && !explained {
 			t.Errorf("%s / %s: virtual time gives %s %v, real time %s %v %s\n%s", j.Scenario, j.Lock,
