@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,12 +13,11 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
 // migrationInputs has a file that the migration reads, for each product that BenchmarkAttempts measures.
 var migrationInputs = map[string]string{"oscar": "shop.json", "netbox": "seed.py"}
-
-var planFlag = regexp.MustCompile(` --plan '?([^' \n]+)`)
 
 // BenchmarkAttempts measures a typo in a product's start command and a replay of its finding, on one core.
 // Each is measured with the migration and with the kept database.
@@ -64,14 +62,11 @@ func (c checkout) measureAttempts(input string) {
 
 	c.replace("holdfast.yaml", typo, module)
 	report := c.attempt("search-kept", violation, reused, "--quick", "--first")
-	plan := planFlag.FindStringSubmatch(report)
-	if plan == nil {
-		c.b.Fatal("the report has no plan")
-	}
-	c.attempt("replay-kept", violation, reused, "--plan", plan[1])
+	plan := incidents.PlanIn(c.b, report)
+	c.attempt("replay-kept", violation, reused, "--plan", plan)
 
 	c.replace(input, "\n", "\n\n")
-	c.attempt("replay", violation, "the migration runs again, because "+input, "--plan", plan[1])
+	c.attempt("replay", violation, "the migration runs again, because "+input, "--plan", plan)
 }
 
 // replace replaces the first occurrence of a text in a file.

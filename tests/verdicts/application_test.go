@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"testing"
 
@@ -16,8 +15,6 @@ import (
 )
 
 var twinShard = flag.String("shard", "1/1", "the shard of its search that each fixed application gets")
-
-var planFlag = regexp.MustCompile(` --plan '?([^' ]+)`)
 
 // runApplication runs holdfast test with additional flags.
 func runApplication(t *testing.T, app known.App, flags ...string) outcome {
@@ -57,12 +54,8 @@ func searchApplication(t *testing.T, e known.Entry) {
 	if !*update || t.Failed() {
 		return
 	}
-	plan := planFlag.FindStringSubmatch(o.Stdout)
-	if plan == nil {
-		t.Fatalf("the report has no plan:\n%s", o.Output())
-	}
 	// Recording the pair in tests/applications completes the answer.
-	if err := incidents.SaveAnswer(root, e.Name, incidents.Answer{Plan: plan[1]}); err != nil {
+	if err := incidents.SaveAnswer(root, e.Name, incidents.Answer{Plan: incidents.PlanIn(t, o.Stdout)}); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
 // secondPrograms has the further line of each form that is a Procfile. A search leaves out the sleeper once it has
@@ -66,14 +67,14 @@ func searchForm(t *testing.T, app known.App, form string) (report reports.Gate) 
 }
 
 // describeVerdict returns what all forms must agree on, and the details that explain it.
-func describeVerdict(report reports.Gate) (verdict, details string) {
+func describeVerdict(t *testing.T, report reports.Gate) (verdict, details string) {
 	whole := report.Cases[0]
 	verdict = strings.TrimSpace(fmt.Sprint("exit code ", report.ExitCode, " ", whole.Coverage.Unknown))
 	details = fmt.Sprint(whole.Searched, " runs, not tested: ", whole.Coverage.Omitted)
 	for _, f := range report.Findings {
 		if !f.Tolerated {
 			verdict += " " + f.Cause
-			details += ", plan " + planFlag.FindStringSubmatch(f.Repeat)[1]
+			details += ", plan " + incidents.PlanIn(t, f.Repeat)
 		}
 	}
 	return verdict, details
@@ -84,7 +85,7 @@ func testForms(t *testing.T, e known.Entry, forms ...string) {
 	var first string
 	for i, form := range forms {
 		report := searchForm(t, e.App, form)
-		verdict, details := describeVerdict(report)
+		verdict, details := describeVerdict(t, report)
 		t.Logf("%s as %s: %s (%s)", e.Name, form, verdict, details)
 		isMissed := !e.Sound() && e.Missed == "" && report.ExitCode != reports.ExitViolation
 		isDoubted := e.Sound() && report.ExitCode != reports.ExitExpected

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"path/filepath"
+	"regexp"
 	"sync"
+	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
 )
@@ -26,6 +28,18 @@ type Answer struct {
 	// Twin is the result of the fixed program under the plan: "pass", "unknown" if the run proves
 	// nothing about it, or the cause of a design limit that it meets.
 	Twin string `json:"twin"`
+}
+
+var planFlag = regexp.MustCompile(` --plan '?([^'\s]+)`)
+
+// PlanIn returns the plan with which a printed report replays its first finding.
+func PlanIn(t testing.TB, report string) string {
+	t.Helper()
+	match := planFlag.FindStringSubmatch(report)
+	if match == nil {
+		t.Fatalf("the report has no plan:\n%s", report)
+	}
+	return match[1]
 }
 
 func readAnswers(root string) (answers map[string]Answer, err error) {
