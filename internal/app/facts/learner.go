@@ -173,6 +173,7 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	isOverdue := (h.Ending == Expired || h.Ending == Deleted) && f.AsksAfterLoss(h)
 	l.Example = cmp.Or(l.Example, format.Shorten(h.Key.Shown, format.RequestLength))
 	l.TTL = max(l.TTL, h.TTL)
+	l.ExtraGrace = max(l.ExtraGrace, h.extraGrace())
 	if h.IsPassive {
 		l.Timing, l.Timeout = h.timing, h.timeout
 	}

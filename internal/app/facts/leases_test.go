@@ -15,7 +15,8 @@ func TestLeases(t *testing.T) {
 	textcase.Check(t, "testdata/leases", textcase.Views{
 		"leases": showLeases, "lapses": showLapses, "early": showEarlyTakeovers, "relies": showReliance,
 		"loss": showProofsOfLoss, "quorum": showQuorum, "recurs": showRecurrence, "takeover": showTakeover,
-		"waiter": showWaiter, "stops": showStops, "endangers": showEndangering,
+		"waiter": showWaiter, "stops": showStops,
+		"grace": showGrace, "endangers": showEndangering,
 	})
 }
 
@@ -126,6 +127,10 @@ func showStops(f *facts.Facts) (lines []string) {
 		lines = append(lines, textcase.Event(f, i)+": "+answer)
 	}
 	return lines
+}
+
+func showGrace(f *facts.Facts) []string {
+	return []string{fmt.Sprint("grace: ", facts.NewWatcher(f.Profile).StopGraceIn(f.Trace))}
 }
 
 func TestAWatcherTellsTwoRunsOfOneLengthApart(t *testing.T) {

@@ -79,6 +79,8 @@ type Lock struct {
 	// Recurrences counts the holds that were left to expire, after which the key was set again by
 	// the same worker or without harm.
 	Recurrences int
+	// ExtraGrace is what the lock's longest hold adds to [Profile.StopGrace].
+	ExtraGrace time.Duration `json:",omitempty"`
 	// Exclusive is true if the lock has refused a worker.
 	Exclusive bool
 	// Conditional is true if the lock has been set with NX.

@@ -18,7 +18,7 @@ const (
 	Never = MaxTime
 	// MaxDelay bounds the delays that a lease survives, and all delays in a program that never ends.
 	MaxDelay = 5 * time.Minute
-	// StopGrace is how long a worker may go on after [Plan.Stop] to finish its critical section.
+	// StopGrace is the least time that a worker gets after [Plan.Stop] to finish its critical section.
 	StopGrace = 30 * time.Second
 	// DefaultGrace is how long a worker lives after SIGTERM, as in Kubernetes.
 	DefaultGrace = 30 * time.Second

@@ -123,6 +123,8 @@ type Servers interface {
 type Locks interface {
 	// CanStop reports whether a worker can be stopped without interrupting a critical section.
 	CanStop(t *trace.Trace, worker int, now time.Duration) bool
+	// StopGraceIn returns how long a worker may go on after the end of a run to finish its critical section.
+	StopGraceIn(t *trace.Trace) time.Duration
 	// LeftBehind returns the index of the request that acquired a lock which may stay held forever.
 	LeftBehind(t *trace.Trace) (acquire int, ok bool)
 	// Endangers reports whether a request may take over a lease in a row or a sorted set that the experiment keeps.

@@ -23,6 +23,7 @@ type noLocks struct{ leaks bool }
 
 func (noLocks) CanStop(*trace.Trace, int, time.Duration) bool { return true }
 func (l noLocks) LeftBehind(*trace.Trace) (int, bool)         { return 0, l.leaks }
+func (noLocks) StopGraceIn(*trace.Trace) time.Duration        { return plan.StopGrace }
 func (noLocks) IsLock(trace.Key) bool                         { return false }
 func (noLocks) Lease() time.Duration                          { return time.Second }
 
@@ -44,7 +45,7 @@ func (a actor) Start(c *runner.Client) runner.Instance {
 
 const password = "swordfish"
 
-func execute(t *testing.T, app runner.App, planText string, locks noLocks) *trace.Trace {
+func execute(t *testing.T, app runner.App, planText string, locks runner.Locks) *trace.Trace {
 	t.Helper()
 	p, err := plan.Parse(planText)
 	if err != nil {
@@ -206,6 +207,18 @@ func TestTheDigestKeepsItsInput(t *testing.T) {
 		input = strings.Replace(input, `"" 0`, fmt.Sprintf(`"1" %d`, answered), 1)
 	}
 	equal(t, "digest", got.Digest, fmt.Sprintf("%x", sha256.Sum256([]byte(input))))
+}
+
+// slowLocks reports that every worker is in a critical section, which may take two minutes.
+type slowLocks struct{ busyLocks }
+
+func (slowLocks) StopGraceIn(*trace.Trace) time.Duration { return 2 * time.Minute }
+
+func TestAHolderIsStoppedAfterTheGraceOfItsLock(t *testing.T) {
+	app := runner.App{Worker: actor(func(ctx context.Context, _ runner.Env, _ *runner.Client) { <-ctx.Done() })}
+	exit := execute(t, app, "0s/1m", slowLocks{}).Exit(1)
+	equal(t, "stopped", exit.Stopped, true)
+	equal(t, "time", exit.At.Round(time.Second), 3*time.Minute)
 }
 
 func TestALockThatIsLeftBehindGetsAProbe(t *testing.T) {

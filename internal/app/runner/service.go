@@ -162,7 +162,7 @@ func (r *run) awaitSilence(workers []*Client, stop time.Duration) (interrupted b
 	}
 	isBusy := func(c *Client) bool { return runs(c) && !r.canStop(c.Worker) }
 	for slices.ContainsFunc(workers, isBusy) {
-		if r.now() > stop+plan.StopGrace {
+		if r.now() > stop+r.stopGrace() {
 			return true
 		}
 		sleep(stopInterval)

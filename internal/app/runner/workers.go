@@ -3,7 +3,6 @@ package runner
 import (
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -50,7 +49,7 @@ func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
 		c.sleepToSlot(late + time.Second)
 	}
 	c.stopping.Store(true)
-	for end := r.now() + plan.StopGrace; !c.Ended() && !r.canStop(c.Worker) && r.now() < end; {
+	for due := r.now(); !c.Ended() && !r.canStop(c.Worker) && r.now() < due+r.stopGrace(); {
 		c.sleepToSlot(stopInterval)
 	}
 	c.stop()
@@ -59,6 +58,13 @@ func (r *run) work(c *Client, start, stop time.Duration) trace.Exit {
 	c.kill(instance)
 	c.noteExit(exit)
 	return exit
+}
+
+// stopGrace returns how long the run waits for a worker that cannot be stopped.
+func (r *run) stopGrace() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.setting.Locks.StopGraceIn(&r.Trace)
 }
 
 // canStop reports whether a worker neither waits for its turn nor is in a critical section.

@@ -121,6 +121,9 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 	if err := c.excuseByRefusal(f, o); err != nil {
 		return nil, nil, err
 	}
+	if err := c.excuseByStop(f, o); err != nil {
+		return nil, nil, err
+	}
 	mentionDefaultAnswer(f, o)
 	mentionSecondProducer(f, o, c.program.Programs)
 	if f != nil && (j.Locate || c.found.counts(f)) {

@@ -50,7 +50,7 @@ func (f *forecasting) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 func watch(t *trace.Trace, p *facts.Profile) string {
 	w := facts.NewWatcher(p)
 	acquire, isLeft := w.LeftBehind(t)
-	return fmt.Sprint(acquire, isLeft, w.Lease(), w.CanStop(t, 1, t.Stop), w.CanStop(t, 2, t.Stop))
+	return fmt.Sprint(acquire, isLeft, w.Lease(), w.StopGraceIn(t), w.CanStop(t, 1, t.Stop), w.CanStop(t, 2, t.Stop))
 }
 
 // Each case must have the answer that it has in [TestCases], where no forecast is made.

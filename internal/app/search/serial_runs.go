@@ -66,7 +66,7 @@ func (s *serialRuns) learnLoop() (err error) {
 		s.turn = 0
 		s.Reseeded, err = s.repeat(alone.Trace, Job{Plan: alone.plan})
 	} else {
-		s.turn = alone.Stop + plan.StopGrace + 2*time.Second
+		s.turn = alone.Stop + s.Profile.StopGrace() + 2*time.Second
 		s.Reseeded.First = alone.Trace
 		s.Reseeded.Second, err = s.run([]int{2}, nil)
 	}
