@@ -14,7 +14,7 @@ async function archive(host) {
   try {
     const number = (await redis.hlen("archives")) + 1;
     await sleep(2000); // compress the logs
-    await redis.hset("archives", host, number);
+    await redis.hset("archives", `${host}-${number}.tar`, number);
   } finally {
     await mutex.release();
   }

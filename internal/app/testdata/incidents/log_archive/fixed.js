@@ -18,7 +18,8 @@ async function archive(host) {
   try {
     const number = (await redis.hlen("archives")) + 1;
     await sleep(2000); // compress the logs
-    const saved = await redis.eval(SAVE_IF_OWNER, 2, "mutex:archiver", "archives", mutex.identifier, host, number);
+    const file = `${host}-${number}.tar`;
+    const saved = await redis.eval(SAVE_IF_OWNER, 2, "mutex:archiver", "archives", mutex.identifier, file, number);
     if (!saved) console.warn("the mutex was lost: leaving the logs for the next run");
   } finally {
     await mutex.release();
