@@ -51,7 +51,9 @@ func checkLockExample(p *project, e ecosystem, narrow bool) {
 		p.replay(out, "release deletes another client's lock")
 	}
 	p.fix(e.lockFile, 0)
-	p.passes(p.command(0), "holdfast: testing")
+	if out := p.passes(p.command(0), "holdfast: testing"); strings.Contains(out, `\n`) {
+		p.Errorf("the line breaks of the report are escaped:\n%s", out)
+	}
 }
 
 // replay pastes the first Replay line of a failure, which must fail in its one run.

@@ -10,7 +10,9 @@ function loaderFlags () {
 
 const { testLock, testApp } = define((name, body) => {
   require('node:test')(name, t => body({ file: process.argv[1], signal: t.signal }, result => {
-    if (result.exitCode === 0) t.diagnostic(result.text)
+    // The TAP reporter escapes the line breaks within one diagnostic.
+    const lines = result.exitCode === 0 ? result.text.trimEnd().split('\n') : []
+    for (const line of lines) t.diagnostic(line)
     for (const report of result.reports) t.diagnostic(`[[ATTACHMENT|${report}]]`)
   }))
 }, (file, pattern) => ['node', ...loaderFlags(), '--test', '--test-name-pattern', pattern, file])
