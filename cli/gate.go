@@ -364,7 +364,7 @@ func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, job
 		}
 	}
 	bar := newProgress(io.err, list, f.quiet)
-	bar.planned(len(list) + searched)
+	bar.addEstimate(searched)
 	bar.label("finding", "findings")
 	g.Searched = bar.progress.step
 	announced := 0

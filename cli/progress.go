@@ -268,6 +268,14 @@ func (p *progress) planned(total int) {
 	p.total = total
 }
 
+// addEstimate adds the runs of searches to the total. A search may need more or fewer.
+func (p *progress) addEstimate(runs int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.total += runs
+	p.openEnded = runs > 0
+}
+
 // setBudget switches to measuring progress against a time budget that starts now.
 func (p *progress) setBudget(budget time.Duration) {
 	p.mu.Lock()

@@ -52,7 +52,8 @@ func TestProgress(t *testing.T) {
 	if got, want := x.line(time.Second, barWidth), "[####....................] 2 of 10 runs, 0 causes found, 2.0 a second, 4s left"; got != want {
 		t.Errorf("exploring: %q, want %q", got, want)
 	}
-	x.openEnded = true
+	x.planned(6)
+	x.addEstimate(4)
 	const want = "2 of about 10 runs, 0 causes found, 2.0 a second, about 4s left"
 	if got := x.line(time.Second, 0); got != want {
 		t.Errorf("with more runs to come: %q, want %q", got, want)
