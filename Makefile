@@ -115,7 +115,7 @@ site: ## the playground for any host of static files, in ./site
 install-test-tools: ## redis-server, chromium, a C compiler and more, with the system's package manager; libraries of other languages
 	@./scripts/install-test-tools.sh
 
-image: install-test-tools ## the container image holdfast/redis:local, made of this machine's redis-server
+image: ## the container image holdfast/redis:local, made of this machine's redis-server
 	@./scripts/with-docker.sh ./scripts/make-image.sh
 
 build: ## the program, in ./holdfast
