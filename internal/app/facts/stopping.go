@@ -3,17 +3,16 @@ package facts
 import (
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// extraGrace returns how much more than [plan.StopGrace] a worker gets to finish a critical section like this one.
+// extraGrace returns how much more than [trace.StopGrace] a worker gets to finish a critical section like this one.
 // The steps are coarse, so that the usual differences between two holds do not change the profile.
 func (h *Hold) extraGrace() time.Duration {
 	if h.Ending != Released {
 		return 0
 	}
-	return (2 * (h.To - h.From)).Truncate(plan.StopGrace)
+	return (2 * (h.To - h.From)).Truncate(trace.StopGrace)
 }
 
 // StopGrace returns how long a worker may go on after the end of a run to finish its critical section. That is
@@ -23,14 +22,14 @@ func (p *Profile) StopGrace() time.Duration {
 	for _, lock := range p.Locks {
 		extra = max(extra, lock.ExtraGrace)
 	}
-	return plan.StopGrace + extra
+	return trace.StopGrace + extra
 }
 
 // StopGraceIn is like [Profile.StopGrace], but also counts the holds of the run in progress, which may be the first.
 func (w *Watcher) StopGraceIn(t *trace.Trace) time.Duration {
 	grace := w.StopGrace()
 	for _, h := range w.examine(t).Holds {
-		grace = max(grace, plan.StopGrace+h.extraGrace())
+		grace = max(grace, trace.StopGrace+h.extraGrace())
 	}
 	return grace
 }

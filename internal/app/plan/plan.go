@@ -18,8 +18,6 @@ const (
 	Never = MaxTime
 	// MaxDelay bounds the delays that a lease survives, and all delays in a program that never ends.
 	MaxDelay = 5 * time.Minute
-	// StopGrace is the least time that a worker gets after [Plan.Stop] to finish its critical section.
-	StopGrace = 30 * time.Second
 	// DefaultGrace is how long a worker lives after SIGTERM, as in Kubernetes.
 	DefaultGrace = 30 * time.Second
 	// ProbeInterval is longer than a program waits before it takes an abandoned lock for stale.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -106,7 +105,7 @@ func (r *run) runPreparation(servers []*Client) error {
 	}
 	// A handler may go on after its response.
 	isBusy := func(c *Client) bool { return c.isWorker() && !c.Ended() && !r.canStop(c.Worker) }
-	for end := r.now() + plan.StopGrace; ; {
+	for end := r.now() + trace.StopGrace; ; {
 		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(2 * time.Second)))
 		if r.now() > end || !slices.ContainsFunc(servers, isBusy) {
 			break

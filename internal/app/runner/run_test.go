@@ -23,7 +23,7 @@ type noLocks struct{ leaks bool }
 
 func (noLocks) CanStop(*trace.Trace, int, time.Duration) bool { return true }
 func (l noLocks) LeftBehind(*trace.Trace) (int, bool)         { return 0, l.leaks }
-func (noLocks) StopGraceIn(*trace.Trace) time.Duration        { return plan.StopGrace }
+func (noLocks) StopGraceIn(*trace.Trace) time.Duration        { return trace.StopGrace }
 func (noLocks) IsLock(trace.Key) bool                         { return false }
 func (noLocks) Lease() time.Duration                          { return time.Second }
 

@@ -42,7 +42,7 @@ func (s steadyDemand) planFor(take *trace.Event, ttl time.Duration) plan.Plan {
 	programs := s.planner.programs.Minimal()
 	programs[take.Worker-1].Replicas = len(starts)
 	p := s.planner.cast(plan.Plan{Starts: starts}.WithFaults(crash), programs)
-	p.Stop = after + s.planner.warmup + turns + plan.StopGrace
+	p.Stop = after + s.planner.warmup + turns + trace.StopGrace
 	if p.Restarts(take.Worker) { // the replica would take the turn of another
 		return p.WithSupervision(plan.NotRestarted)
 	}

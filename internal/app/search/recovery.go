@@ -75,7 +75,7 @@ func (r *recovery) probePlan(p plan.Plan) plan.Plan {
 	}
 	probed.Stop += cmp.Or(r.Grace, plan.DefaultGrace)
 	wait := min(max(facts.LongestLease(r.alone.Trace), minWait), maxWait)
-	probed.Probe = (probed.Stop + plan.StopGrace + wait).Truncate(time.Minute) + time.Minute
+	probed.Probe = (probed.Stop + trace.StopGrace + wait).Truncate(time.Minute) + time.Minute
 	return probed.WithFaults(p.Faults...)
 }
 

@@ -226,7 +226,7 @@ func (s *serialRuns) run(order, commands []int) (*trace.Trace, error) {
 	for i, worker := range order[:len(order)-1] {
 		overlaps := o.LastActive(worker) >= j.Plan.Starts[order[i+1]-1]
 		if overlaps && s.Profile.Workload.Has(trace.Job) && s.turn <= j.Plan.Stop {
-			s.turn = min(4*s.turn+s.Profile.Lease(), j.Plan.Stop+plan.StopGrace+time.Second)
+			s.turn = min(4*s.turn+s.Profile.Lease(), j.Plan.Stop+trace.StopGrace+time.Second)
 			return s.run(order, commands)
 		}
 	}

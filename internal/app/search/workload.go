@@ -253,7 +253,7 @@ func (w job) stopOf(p plan.Plan) time.Duration {
 		turn += w.startup
 	}
 	turns := time.Duration(len(p.Starts)) * turn
-	stop := (slices.Max(p.Starts) + p.FaultTime() + turns + plan.StopGrace).Round(time.Second)
+	stop := (slices.Max(p.Starts) + p.FaultTime() + turns + trace.StopGrace).Round(time.Second)
 	if p.Ordered { // only the first half of a run is ordered, so that the workers can finish
 		return 2 * stop
 	}

@@ -35,6 +35,8 @@ const (
 	MaxEvents = 50_000
 	// MaxLookback bounds the number of events that are scanned to find a related event.
 	MaxLookback = 1000
+	// StopGrace is the least time that a worker gets after [Trace.Stop] to finish its critical section.
+	StopGrace = 30 * time.Second
 )
 
 // Trace is the record of a run.
