@@ -64,6 +64,32 @@ func describeRemoval(f *facts.Facts, h *facts.Hold, request int) *Evidence {
 	return at(request, "w%d deleted %s while w%d held it.", f.Events[request].Worker, h.Key, h.Worker)
 }
 
+// sharedRelease applies if a request releases the lock of another request at the same replica, with that request's
+// token. The holder then works on, although the lock has a new holder.
+//
+//	w1   acquire t1                           work
+//	w2               release t1
+//	w3                            acquire t1        work
+func sharedRelease(f *facts.Facts) *Evidence {
+	if !f.Shared || holdersAreUncertain(f) {
+		return nil
+	}
+	for _, h := range f.Holds {
+		next := f.Successor(h)
+		if h.Ending != facts.HandedBack || next == nil {
+			continue
+		}
+		isLateWork := func(i int) bool { return i > next.Acquire && isGuardedWork(f, i) }
+		if work := f.AfterEnd(h, isLateWork); work >= 0 {
+			evidence := at(h.End, "w%d released %s with the token of w%d, which was still at work. "+
+				"w%d then acquired it.", f.Events[h.End].Worker, h.Key, h.Worker, next.Worker)
+			evidence.Related = []int{h.Acquire, next.Acquire, work}
+			return evidence
+		}
+	}
+	return nil
+}
+
 // deletedInUse applies if a worker that competes for a lock removes it while its holder relies on it.
 //
 //	w1   acquire                   release -> 0

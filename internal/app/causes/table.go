@@ -107,7 +107,10 @@ var table = []Cause{
 		FixIn: map[Store]string{
 			Database: "Store a token that is unique to each claim, and release the row only WHERE it has that token.",
 		},
-		rules: []rule{when(broken, stored(foreignRelease)), when(notBroken, stored(deletedInUse))},
+		rules: []rule{
+			when(broken, stored(sharedRelease)), when(broken, stored(foreignRelease)),
+			when(notBroken, stored(deletedInUse)),
+		},
 	},
 	{
 		ID: "foreign-extension", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired}, IsSymptom: true,

@@ -179,6 +179,7 @@ func (t sharedPhases) table() []row {
 		{name: "other faults", phase: result{plans: quick(single.others)}, isEarly: true, quota: unshortened},
 		{name: "steady demand", phase: steadyDemand{p, d}, roles: arriving, quota: uncounted},
 		{name: "waiters in the database", phase: phaseFunc(p.outlastDatabaseWaiters)},
+		{name: "requests in one hold", phase: requestsInHold{p, d}, roles: servers, quota: uncounted},
 
 		// This is the rest of what a quick pass needs.
 		{name: "second faults", phase: &sequels{planner: p.planner}, skip: isFull, isEarly: true, quota: unshortened},

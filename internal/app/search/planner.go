@@ -80,8 +80,7 @@ func (n *planner) sharedPlans(points []point) (plans []plan.Plan) {
 		return nil
 	}
 	for _, p := range points {
-		isInHandler := p.isAlone() && p.role() == trace.Service
-		if delay := n.delay(p, short); delay > 0 && isInHandler && p.request().Kind != trace.File {
+		if delay := n.delay(p, short); delay > 0 && p.isInHandler() && p.request().Kind != trace.File {
 			shared := n.withDelay(round{plan.SlowCall, short}, p, min(delay, maxDelay))
 			shared.Shared = true
 			plans = append(plans, shared)

@@ -113,6 +113,9 @@ func rivalOf(p plan.Plan) int {
 // role returns the role of the program that makes the request.
 func (p point) role() trace.Role { return p.RoleOf(p.request().Worker) }
 
+// isInHandler reports whether the point belongs to a server that handles the only request of its run.
+func (p point) isInHandler() bool { return p.isAlone() && p.role() == trace.Service }
+
 // lead returns the time from an arrival to the first request that it causes in the point's program.
 func (p point) lead() time.Duration {
 	waitsForRequest := len(p.Senders) > 0 && p.role() != trace.Job
