@@ -210,11 +210,14 @@ func unknownWord(kind, word string, among []string, try string) error {
 	return usage(try, "there is no %s %q", kind, word)
 }
 
+// unknownFlag begins the error of pflag for a long flag that does not exist.
+const unknownFlag = "unknown flag: "
+
 // flagError converts a flag parsing error to a usage error. For an unknown flag it suggests
 // the closest one.
 func flagError(cmd *cobra.Command, err error) error {
 	try := cmd.CommandPath() + " --help"
-	word, unknown := strings.CutPrefix(err.Error(), "unknown flag: ")
+	word, unknown := strings.CutPrefix(err.Error(), unknownFlag)
 	var invalid *pflag.InvalidValueError
 	if errors.As(err, &invalid) {
 		f := invalid.GetFlag()

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -99,7 +100,7 @@ func rejectExposedPassword(root *cobra.Command, args []string) error {
 	}
 	var places []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if keepsSecret(f) {
+		if keepsSecret(f) && !f.Hidden {
 			places = append(places, "--"+f.Name)
 		}
 	})
@@ -111,6 +112,9 @@ func rejectExposedPassword(root *cobra.Command, args []string) error {
 		if !credentials.MatchString(arg) || keepsSecret(cmd.Flags().Lookup(strings.TrimPrefix(name, "--"))) {
 			continue
 		}
+		if longFlag.MatchString(name) && cmd.Flag(name[len("--"):]) == nil {
+			return flagError(cmd, errors.New(unknownFlag+name))
+		}
 		if len(places) == 0 {
 			return usage(cmd.CommandPath()+" --help", "%s does not accept an address with a password", cmd.CommandPath())
 		}
@@ -118,6 +122,8 @@ func rejectExposedPassword(root *cobra.Command, args []string) error {
 	}
 	return nil
 }
+
+var longFlag = regexp.MustCompile(`^--[\w-]+$`)
 
 // redacted marks a flag whose value is passed to other programs, and redacted wherever it is shown.
 const redacted = "holdfast-redacted"

@@ -50,6 +50,9 @@ Exit codes: 0 passed, 10 finding, 11 unknown, 12 error, 64 usage error.`,
 			if err := f.validate(cmd); err != nil {
 				return err
 			}
+			if notice := f.misplacedInvariant(); notice != "" && !f.quiet {
+				fmt.Fprintln(io.err, "holdfast:", notice)
+			}
 			return runTest(cmd.Context(), io, &f)
 		},
 	}

@@ -6,16 +6,13 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/holdfast-io/holdfast/campaign/gate"
-	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/database"
@@ -26,7 +23,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/subprocess"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/app/wiremock"
-	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/frontend/appsearch"
 	"github.com/holdfast-io/holdfast/reports"
@@ -167,7 +163,7 @@ func (f *testFlags) readConfig(cmd *cobra.Command) error {
 // validate checks the options that describe the application.
 func (f *testFlags) validate(cmd *cobra.Command) error {
 	if err := cmp.Or(
-		checkSeparator(cmd),
+		checkValues(cmd),
 		notEmpty(cmd, "migrate", "setup", "prepare", "check", "once", "real", "redis", "stubs"),
 		notEmpty(cmd, "plan", "config", "name", "baseline", "shard", "format", "run-id", "procfile", "scale"),
 		notZero(cmd, "for", "budget", "grace"), checkFailOn(cmd, f.FailOn), f.outputs.validate(tryTest), f.readConfig(cmd)); err != nil {
@@ -206,21 +202,6 @@ func (f *testFlags) validate(cmd *cobra.Command) error {
 	return f.outputs.checkNotInput(cmd, append([]string{f.config, f.Baseline, f.Procfile, f.Stubs}, f.Command...)...)
 }
 
-// checkSeparator rejects a flag that has taken the -- before the command for its value, as in "--once $UNSET -- job".
-func checkSeparator(cmd *cobra.Command) (err error) {
-	flags := cmd.Flags()
-	if flags.NArg() == 0 || flags.ArgsLenAtDash() >= 0 {
-		return nil
-	}
-	flags.Visit(func(flag *pflag.Flag) {
-		list, isList := flag.Value.(pflag.SliceValue)
-		if flag.Value.String() == "--" || (isList && slices.Contains(list.GetSlice(), "--")) {
-			err = usage(tryTest, "--%s needs a value before --", flag.Name)
-		}
-	})
-	return err
-}
-
 // checkStubs makes sure that the stubs are valid, and forward only to servers that the user has named.
 func (f *testFlags) checkStubs() error {
 	stubs, err := wiremock.Read(f.Stubs)
@@ -237,19 +218,6 @@ func (f *testFlags) checkStubs() error {
 		}
 	}
 	return nil
-}
-
-// adviseOnProgram returns what to do about a program that cannot be executed, or "".
-func adviseOnProgram(name string) string {
-	switch interpreter := interpreters[filepath.Ext(name)]; {
-	case strings.Contains(name, " ") && !isFile(name):
-		return ". Give the command and its arguments as separate words"
-	case interpreter != "" && isFile(name):
-		return ". Name its interpreter too: -- " + interpreter + " " + runs.Quote(name)
-	case infile.IsYAML(name):
-		return ". For a file of options use --config, and for a lock file " + testLockCommand
-	}
-	return ""
 }
 
 // parseServers checks --real and --redis.

@@ -104,7 +104,7 @@ func (f *testFlags) readProcfile() error {
 func (f *testFlags) checkCommands() error {
 	if len(f.Command) > 0 {
 		if _, err := exec.LookPath(f.Command[0]); err != nil {
-			return usage(tryTest, "cannot run the program: %v%s", err, adviseOnProgram(f.Command[0]))
+			return usage(tryTest, "cannot run the program: %s", whyNotExecutable(f.Command[0], err))
 		}
 	}
 	for _, s := range f.Scales() {
