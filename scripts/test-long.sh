@@ -10,6 +10,7 @@ root=$(git rev-parse --show-toplevel)
 results=$root/_artifacts/long
 # Each line has a fingerprint, a package, and "passed", "failed", or "test NAME passed".
 record=$results/record.txt
+success="go test has exited with status 0"
 
 if [ "${1:-}" = --forget ]; then
 	rm -rf "$results"
@@ -53,8 +54,12 @@ note() {
 package_has() { grep -Fqx "$source $package $1" "$record"; }
 
 # follow reads the output of "go test -v". It prints the result of each test, and records it.
+# It succeeds if the last line is $success.
 follow() {
+	last=""
 	while IFS= read -r line; do
+		kill -0 $$ 2>/dev/null || exit 1 # the script was killed, so the tests end at their next line
+		last=$line
 		case $line in
 		"--- PASS: "*)
 			echo "$line"
@@ -68,6 +73,13 @@ follow() {
 		"--- "* | ok* | FAIL* | "panic: "* | *"    --- FAIL: "* | *"    --- SKIP: "*) echo "$line" ;;
 		esac
 	done
+	[ "$last" = "$success" ]
+}
+
+# checks_at_exit reports whether the tests of $package ask to run together, because TestMain checks what they leave.
+checks_at_exit() {
+	dir=$("$go" list -tags "$tags" -f '{{.Dir}}' "$package")
+	(set +f && grep -qx '//holdfast:resume-whole' "$dir"/*_test.go)
 }
 
 # run_package runs the tests of $package that have not passed yet, and leaves their output in $log.
@@ -78,9 +90,13 @@ run_package() {
 		mv "$record.new" "$record"
 	fi
 	names=$(grep -F "$source $package test " "$record" | grep ' passed$' | cut -d ' ' -f 4 | paste -s -d '|' -)
+	! checks_at_exit || names=""
 	[ -z "$names" ] || echo "$package resumes without the tests that have passed"
-	"$go" test -tags "$tags" -vet=off -count=1 -timeout=24h -v -skip "^($names)\$" "$package" 2>&1 | tee "$log" | follow
-	tail -n 1 "$log" | grep -q '^ok'
+	rm -f "$log" # the tests of a killed script may still be writing to it
+	{
+		"$go" test -tags "$tags" -vet=off -count=1 -timeout=24h -v -skip "^($names)\$" "$package" 2>&1 &&
+			echo "$success"
+	} | tee "$log" | follow
 }
 
 # go test exits normally after Ctrl-C, and some shells would then go on to the next package.
@@ -91,7 +107,7 @@ failed=""
 for package in $packages; do
 	source=$(fingerprint)
 	log=$results/$(echo "$package" | tr / _).log
-	if package_has passed; then
+	if package_has passed && ! package_has failed; then
 		echo "skip	$package	(passed before; make long-afresh runs it again)"
 	elif run_package; then
 		note passed

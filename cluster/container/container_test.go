@@ -18,6 +18,8 @@ import (
 )
 
 // TestMain checks for leaked containers, networks and goroutines. It also runs the tests' child processes.
+//
+//holdfast:resume-whole
 func TestMain(m *testing.M) {
 	if role := os.Getenv("HOLDFAST_CONTAINER_TEST"); role != "" {
 		os.Exit(childMain(role))

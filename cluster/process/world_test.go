@@ -31,6 +31,9 @@ const worldEnv = "HOLDFAST_TEST_WORLD"
 // Redis is stalled before its pid is printed.
 const worldTopologyEnv = "HOLDFAST_TEST_TOPOLOGY"
 
+// TestMain checks for leaked goroutines. It also runs the tests' child processes.
+//
+//holdfast:resume-whole
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(worldEnv); dir != "" {
 		topology := cluster.Topology(os.Getenv(worldTopologyEnv))

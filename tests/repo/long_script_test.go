@@ -13,7 +13,8 @@ import (
 )
 
 // loggingTests append a name such as a1 to $LOG. $FAILING names the test that fails, or the package whose
-// TestMain does. $KILLING names the test during which the script is killed.
+// TestMain does. $KILLING names the test during which the script is killed. $FORGING names a test that
+// ends the log with "ok", as the tests of a script that was killed earlier may.
 const loggingTests = `package p
 
 import (
@@ -41,6 +42,10 @@ func run(t *testing.T, name string) {
 	if name == os.Getenv("FAILING") {
 		t.Fail()
 	}
+	if name == os.Getenv("FORGING") {
+		output, _ := os.OpenFile("../_artifacts/long/m_a.log", os.O_WRONLY, 0)
+		output.WriteAt([]byte("\nok\n"), 10000)
+	}
 	if name == os.Getenv("KILLING") {
 		// The script may not have read the result of the first test yet.
 		for record := []byte{}; len(record) == 0; time.Sleep(time.Millisecond) {
@@ -56,6 +61,7 @@ func TestMakeLongResumes(t *testing.T) {
 	const commit = "git add . && git -c user.name=t -c user.email=t@example.com commit -q --no-gpg-sign -m t"
 	const long = `"$SCRIPT" long ./...`
 	const forget = `"$SCRIPT" --forget && `
+	const record = "_artifacts/long/record.txt"
 	const all = "a1a2b1b2"
 	dir, log := t.TempDir(), filepath.Join(t.TempDir(), "log")
 	env := append(os.Environ(), "SOURCE="+loggingTests, "LOG="+log, "SCRIPT="+root+"/scripts/test-long.sh")
@@ -77,6 +83,13 @@ func TestMakeLongResumes(t *testing.T) {
 		{name: "that whole package runs again", script: long, ran: "b1b2"},
 		{name: "an interruption", script: forget + "KILLING=a2 " + long, ran: "a1a2", fails: true},
 		{name: "the passed test is skipped", script: long, ran: "a2b1b2"},
+		{name: "a late pass of a killed script hides no failure", ran: all + "b1b2", fails: true, script: forget +
+			"FAILING=b1 " + long + `; sed -n 's/ m.b failed$/ m\/b passed/p' ` + record + " >>" + record +
+			"; FAILING=b1 " + long},
+		{name: "a line in a log does not decide", ran: all, fails: true, script: forget + "FAILING=a FORGING=a2 " + long},
+		{name: "a package that checks at its exit", ran: "a1a2", fails: true,
+			script: "echo //holdfast:resume-whole >>a/p_test.go && " + forget + "KILLING=a2 " + long},
+		{name: "that package resumes whole", script: long, ran: all},
 		{name: "an uncommitted change", script: "echo >>a/p_test.go && " + long, ran: all},
 		{name: "a new commit", script: commit + " && " + long, ran: all},
 		{name: "a new file", script: "echo >new && " + long, ran: all},
