@@ -37,6 +37,8 @@ func (c *calibration) requireWorkingProgram() (r result, err error) {
 		r.unproven = because(CheckNeverPasses, c.Deployment.WithDirections(format.OneLine(alone.Broken)))
 		if i := slices.IndexFunc(runs, (*outcome).PrintedTwice); i >= 0 { // --once needs no check
 			err = c.confirmer.consider(c.executor.judge(runs[i].plan, runs[i].Trace))
+		} else {
+			err = c.confirmer.tryLongerRun(c.executor.judge(alone.plan, alone.Trace))
 		}
 		return r, cmp.Or(err, errStop)
 	}
