@@ -21,7 +21,7 @@ const (
 	replyLength = 24
 	// redisLane is the name shown for steps that belong to no worker.
 	redisLane = "redis"
-	// databaseLane is the name shown for the end of a lease in a row.
+	// databaseLane is the name shown for the end of a lease in a row, and for those steps in a run without Redis.
 	databaseLane = "db"
 	// faultPrefix begins the step of a fault.
 	faultPrefix = "FAULT: "
@@ -62,7 +62,7 @@ func (r Run) steps(d detail) []step {
 	var all []step
 	overtaken := r.overtaken()
 	namedEvents, conflicting := r.namedEvents()
-	deliveries := r.deliveries()
+	deliveries, serverLane := r.deliveries(), r.serverLane()
 	for i := range r.Events {
 		e := &r.Events[i]
 		s := step{weight: r.weigh(i), event: i, Step: checker.Step{
@@ -70,7 +70,7 @@ func (r Run) steps(d detail) []step {
 			Line: cmp.Or(r.LineOf(i), r.thrownAt(i)), Culprit: i == r.Evidence.Culprit,
 		}}
 		if e.Worker == 0 {
-			s.Who = redisLane
+			s.Who = serverLane
 		}
 		s.conflicts = slices.Contains(conflicting, i)
 		switch {
@@ -157,6 +157,15 @@ func (r Run) isGrantedLater(h *facts.Hold) bool {
 		return other != h && other.Key == h.Key && sent < other.To && other.To <= h.From
 	}
 	return h.Store == facts.DatabaseLock && r.AnyHold(endsMeanwhile)
+}
+
+// serverLane returns the name shown for the events of no worker.
+func (r Run) serverLane() string {
+	usesRedis := r.Any(func(e *trace.Event) bool { return e.Kind == trace.Redis })
+	if !usesRedis && r.Any(func(e *trace.Event) bool { return e.Kind.IsSQL() }) {
+		return databaseLane
+	}
+	return redisLane
 }
 
 // leaseEnd returns the step at which a hold expires or is lost, if that is before the last event.

@@ -75,10 +75,18 @@ func (r Run) weighRequest(event int) weight {
 		return incidental
 	case r.IsFromFramework(event), r.IsVote(event):
 		return background
+	case isBookkeeping(&r.Events[event]):
+		return background // an ORM sends so many of these that they would displace an acquire or a release
 	case r.findsQueueEmpty(event):
 		return background // such polls must not displace the request that fills the queue
 	}
 	return relevant
+}
+
+// isBookkeeping reports whether a request is an SQL statement that concerns neither data nor a lock, such as BEGIN.
+func isBookkeeping(e *trace.Event) bool {
+	mayHaveEffect := e.Write || e.MayWrite || e.Does(trace.Commit|trace.Rollback|trace.Lock|trace.Unlock|trace.Snapshot)
+	return e.Kind.IsSQL() && len(e.Tables()) == 0 && !mayHaveEffect
 }
 
 // findsQueueEmpty reports whether a request asks in vain for work from another program.
