@@ -2,10 +2,8 @@ package serial
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
-	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -68,8 +66,8 @@ func (m *Model) compare(r result) *difference {
 // A spread run, in which all keys expire between the workers, is a peer too. If the program has markers, such as a
 // "done" key with a TTL, it is a peer only once a marker has expired in this run as well.
 func (m *Model) peersOf(run result) (peers []reference) {
-	usesMarkers := slices.ContainsFunc(m.runs, func(r reference) bool { return len(expiredMarkers(r.Facts)) > 0 })
-	mayBeSpread := run.Workers > 1 && (len(expiredMarkers(run.Facts)) > 0 || !usesMarkers)
+	usesMarkers := slices.ContainsFunc(m.runs, func(r reference) bool { return m.outlastsMarker(r.result) })
+	mayBeSpread := run.Workers > 1 && (m.outlastsMarker(run) || !usesMarkers)
 	arrivals := max(run.arrivals(), 1)
 	for _, r := range m.runs {
 		if !m.hasArrivals() || (!r.isSpread && len(r.order) <= arrivals) || (r.isSpread && mayBeSpread) {
@@ -77,33 +75,6 @@ func (m *Model) peersOf(run result) (peers []reference) {
 		}
 	}
 	return peers
-}
-
-// hasNewExpiry reports whether a program that loops has consulted a marker that has expired in this run, but in no
-// serial run. The run cannot be judged then, because no serial run shows what the program may do without that marker.
-func (m *Model) hasNewExpiry(run result) bool {
-	expired := expiredMarkers(run.Facts)
-	for _, r := range m.runs {
-		known := expiredMarkers(r.Facts)
-		maps.DeleteFunc(expired, func(pattern string, _ bool) bool { return known[pattern] })
-	}
-	// A key that nobody asks for, such as a heartbeat, permits nothing.
-	isConsulted := func(a trace.Access) bool {
-		isUsers := a.ByWorker() && !isBrokers(run.Facts, a.Event)
-		return expired[a.Key.Pattern] && isUsers && (a.Exclusive || !a.Verb.Has(trace.Set|trace.Expire))
-	}
-	return m.loops && slices.ContainsFunc(run.Accesses, isConsulted)
-}
-
-// expiredMarkers returns the patterns of the keys that have expired, and that nobody would have released.
-func expiredMarkers(f *facts.Facts) map[string]bool {
-	patterns := map[string]bool{}
-	for _, a := range f.Accesses {
-		if a.Verb.Has(trace.Expired) && !f.Profile.Locks[a.Key.Pattern].IsLease() {
-			patterns[a.Key.Pattern] = true
-		}
-	}
-	return patterns
 }
 
 // markChecked marks the events that concern what the model compares.

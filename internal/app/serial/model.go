@@ -70,6 +70,8 @@ type Model struct {
 	byClock map[string]bool
 	// recurring has the shapes and the objects for which a program that loops never runs out of work.
 	recurring map[string]bool
+	// isTransient has the patterns of the keys that expire between any two workers of a serial run.
+	isTransient map[string]bool
 	// takesLock has the programs that take any lock.
 	takesLock map[string]bool
 	// work has each shape that is counted, and objects has the data whose contents are compared.
@@ -84,7 +86,7 @@ func NewModel(e Evidence) *Model {
 	m := &Model{
 		profile: e.Profile, ignored: e.Ignored, loops: e.Profile.Workload.Loops(), isPartial: e.IsPartial,
 		window: e.Runs[0].Length, masks: masks{}, namesWorker: map[position]bool{}, byClock: map[string]bool{},
-		recurring: map[string]bool{}, takesLock: map[string]bool{},
+		recurring: map[string]bool{}, takesLock: map[string]bool{}, isTransient: map[string]bool{},
 		work: map[string]effect{}, objects: map[string]*object{},
 	}
 	m.learnMasks(e.Varied)
@@ -97,6 +99,7 @@ func NewModel(e Evidence) *Model {
 	}
 	m.learnNames()
 	m.learnWork()
+	m.learnTransientKeys()
 	// A spread run matters only if time changes the result.
 	all := slices.Clone(m.runs)
 	m.runs = slices.DeleteFunc(m.runs, func(spread reference) bool {
