@@ -308,16 +308,23 @@ func (l *claimLearner) timeoutOf(claim *change) (least time.Duration) {
 
 // cutoffAges returns the ages from which a request may take a claim for abandoned.
 func cutoffAges(t *trace.Trace, e *trace.Event, withDeletes bool) (ages []time.Duration) {
+	// A time that the program has sent may be a rounded "now". An interval from the database's clock is exact.
+	add := func(age time.Duration, isExact bool) {
+		isPast := age >= stampPrecision || (isExact && age > trace.BriefPause)
+		if isPast && age < maxTimeout {
+			ages = append(ages, age)
+		}
+	}
 	for _, m := range e.Moments {
 		isVirtual := !m.UsesDatabaseClock() || hasVirtualClock(t, e)
 		if m.IsCutoff && isVirtual && (withDeletes || !e.Does(trace.DeleteRows)) {
-			ages = append(ages, e.At-t.When(e, m))
+			add(e.At-t.When(e, m), m.UsesDatabaseClock())
 		}
 	}
 	for _, stamp := range e.Times {
 		if e.Kind == trace.Redis {
-			ages = append(ages, e.At-t.TimeOf(trace.Value{Time: stamp}))
+			add(e.At-t.TimeOf(trace.Value{Time: stamp}), false)
 		}
 	}
-	return slices.DeleteFunc(ages, func(age time.Duration) bool { return age < stampPrecision || age >= maxTimeout })
+	return ages
 }
