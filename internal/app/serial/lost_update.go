@@ -57,7 +57,8 @@ func (m *Model) compareWithPeers(r result, peers []reference, object string) com
 // permitsWrites reports whether a run may write an object as often as it has.
 func (m *Model) permitsWrites(r result, peers []reference, object string) bool {
 	guard := m.objects[object].guard
-	isUnlimited := guard == unguarded || !r.hasLimitsFor(guard) || m.recurring[object] || m.countsAttempts(r, object)
+	hasLimit := guard != unguarded && m.hasLimitsFor(r, guard)
+	isUnlimited := !hasLimit || m.recurring[object] || m.countsAttempts(r, object)
 	return isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))
 }
 

@@ -115,7 +115,7 @@ func (m *Model) measuresOf(shape string) []measure {
 // workers send a receipt for one order, whereas each serial run sends one receipt.
 func (m *Model) surplus(r result, peers []reference) *difference {
 	for _, shape := range m.shapes() {
-		if !r.hasLimitsFor(m.work[shape].guard) {
+		if !m.hasLimitsFor(r, m.work[shape].guard) {
 			continue
 		}
 		if d := m.surplusOf(r, peers, shape); d != nil {
@@ -170,15 +170,15 @@ func (r result) reusesReplica() bool {
 	return r.Profile.Workload.Ends() && (r.Shared || r.Revisited || len(r.Restarts) > 0)
 }
 
-// hasLimitsFor reports whether the limits of the serial runs apply in this run to the effects with a guard.
+// hasLimitsFor reports whether the limits of the serial runs apply in a run to the effects with a guard.
 //
 // A gated effect may rightly happen again once a marker has expired, because that marker may be its gate. An unguarded
 // effect is limited only after a lost or slow reply, to find a worker that sends it again. The count for each worker is
 // meaningless if one replica has handled several requests.
-func (r result) hasLimitsFor(g guard) bool {
+func (m *Model) hasLimitsFor(r result, g guard) bool {
 	switch g {
 	case gated:
-		return len(expiredMarkers(r.Facts)) == 0
+		return !m.outlastsMarker(r)
 	case unguarded:
 		return r.Had(trace.LostReply|trace.SlowReply) && !r.Shared
 	}
