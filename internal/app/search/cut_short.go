@@ -17,19 +17,28 @@ func (c *confirmer) excuseByStop(f *finding.Finding, o *outcome) error {
 	return c.tryLongerRun(o)
 }
 
-// tryLongerRun ends the search without a verdict if the check has failed only because holdfast has stopped a worker
-// in its critical section. A longer run proves that.
+// tryLongerRun ends the search without a verdict if the check may have failed only because holdfast has stopped a
+// worker in its critical section. The failure stands if it recurs in a run that leaves the worker enough time.
 func (c *confirmer) tryLongerRun(o *outcome) error {
 	h := o.facts.CutShort()
-	longer := o.plan
-	longer.Stop = min(o.plan.Stop+longestStop, fittingLength(o.Trace)).Truncate(time.Second)
-	if h == nil || longer.Stop <= o.plan.Stop {
+	if h == nil {
 		return nil
 	}
-	finished, err := c.executor.experiment(Job{Plan: longer, Experiment: o.Experiment, Exact: true})
-	if err != nil || finished.provesNothing() || !holds(finished) {
+	ample, fitting := o.plan.Stop+longestStop, fittingLength(o.Trace).Truncate(time.Second)
+	longer := o.plan
+	longer.Stop = max(o.plan.Stop, min(ample, fitting))
+	second, err := c.executor.experiment(Job{Plan: longer, Experiment: o.Experiment, Exact: true})
+	if err != nil {
 		return err
 	}
-	c.executor.setProblem(o, because(HolderStopped, o.Name(h.Worker), h.Key, format.Seconds(longer.Stop)))
+	evidence := "no run could show whether it passes once that work has finished"
+	switch {
+	case second.provesNothing():
+	case holds(second):
+		evidence = "it passes in a run of " + format.Seconds(longer.Stop)
+	case longer.Stop == ample || second.facts.CutShort() == nil:
+		return nil
+	}
+	c.executor.setProblem(o, because(HolderStopped, o.Name(h.Worker), h.Key, evidence))
 	return errStop
 }

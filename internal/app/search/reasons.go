@@ -166,7 +166,7 @@ var wording = map[judge.Reason]string{
 		"that they had made before. Check that the setup resets all data",
 	NoTakeover: "no other worker had the chance to take over from a failed holder, whose lease is %s. " +
 		"Use at least two workers. " + extensionAdvice,
-	HolderStopped: "the check fails because the run ends while %s holds %s: it passes in a run of %s. " +
+	HolderStopped: "the check fails in a run that ends while %s holds %s, and %s. " +
 		"Set a --for in which the longest work finishes, or let the check accept unfinished work",
 	UnprovenLimit: "the invariant breaks in a run that looks like a design limit, but no further run could confirm " +
 		"that, so it may be a bug. A check that demands finished work can prevent the confirmation. " +
