@@ -31,6 +31,9 @@ const noiseShards = 8
 // noiseSample are the pairs that CI runs with noise. Their causes rest on different facts.
 var noiseSample = []string{"badge_award", "beat_leader", "username_claim"}
 
+// secondBugs has the further bugs that a search with noise may find first, because the noise shifts the timing.
+var secondBugs = map[string]string{"thumbnail_pool": "foreign-release at broken.py:29"}
+
 // TestNoiseChangesNoVerdict adds unrelated traffic to the programs of the corpus, and searches them.
 func TestNoiseChangesNoVerdict(t *testing.T) {
 	pairs := slices.DeleteFunc(loadPairs(t), func(p incidents.Pair) bool {
@@ -46,6 +49,9 @@ func TestNoiseChangesNoVerdict(t *testing.T) {
 		t.Run("broken", func(t *testing.T) {
 			got := firstBug(t, p, noise)
 			want := fmt.Sprint(p.Answer.Cause, " at ", p.Answer.Line)
+			if got == secondBugs[p.Name] && slices.Contains(allBugs(t, p, noise), want) {
+				return
+			}
 			if got != want { // the witness is not always the run that a search finds first
 				want = firstBug(t, p)
 			}
@@ -67,15 +73,28 @@ func TestNoiseChangesNoVerdict(t *testing.T) {
 
 // firstBug describes the finding at which the search of a broken program fails.
 func firstBug(t *testing.T, p incidents.Pair, env ...string) string {
-	r := searchLive(t, p, p.Broken, env...)
+	return describeBugs(t, searchLive(t, p, p.Broken, env...))[0]
+}
+
+// allBugs describes the findings of a whole search of a broken program.
+func allBugs(t *testing.T, p incidents.Pair, env ...string) []string {
+	s := newSearch(t, p, p.Broken, "")
+	return describeBugs(t, run(t, s, newRunner(t, p, &s, copies.Config{}, env...)))
+}
+
+// describeBugs returns the cause and the lines of each bug in a result, which must have one.
+func describeBugs(t *testing.T, r result) (bugs []string) {
+	t.Helper()
 	for _, d := range r.report.Defects {
 		if d.State == judge.New {
 			t.Log(d.Violation.Summary, " ", d.Repeat, " ", d.Violation.Schedule)
-			return fmt.Sprint(d.Violation.Cause, " at ", strings.Join(d.Violation.Calls, " "))
+			bugs = append(bugs, fmt.Sprint(d.Violation.Cause, " at ", strings.Join(d.Violation.Calls, " ")))
 		}
 	}
-	t.Fatalf("no bug is found with %q: exit code %d: %+v", env, r.report.ExitCode, r.report.NotTested)
-	return ""
+	if len(bugs) == 0 {
+		t.Fatalf("no bug is found: exit code %d: %+v", r.report.ExitCode, r.report.NotTested)
+	}
+	return bugs
 }
 
 // noisy is a worker that also makes requests which have nothing to do with its work. They come from the test, so
