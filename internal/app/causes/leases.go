@@ -24,7 +24,7 @@ func lapse(reasons ...facts.Reason) matcher {
 	})
 }
 
-// decisiveLapse returns the lapse by which a run is judged, or nil. If the invariant holds, a lapse counts
+// decisiveLapse returns the lapse by which a run is judged, or nil. If the user's own invariant holds, a lapse counts
 // only if the invariant could not have detected the resulting damage.
 func decisiveLapse(f *facts.Facts) *facts.Lapse {
 	switch situationOf(f) {
@@ -35,6 +35,9 @@ func decisiveLapse(f *facts.Facts) *facts.Lapse {
 	}
 	if f.Profile.Fenced {
 		return nil
+	}
+	if f.OnlyCompared {
+		return cmp.Or(firstOverlap(f), unreportedOverlap(f))
 	}
 	if l := firstOverlap(f); f.Unmatched && l != nil && f.FailsUnreported(l.Worker) {
 		return l
