@@ -209,7 +209,7 @@ var wording = map[judge.Reason]string{
 		"State what must hold with --once or --check, or exempt it with --serial-ignore",
 	UndecidedRun: "--serial cannot judge a run: %s. A --check can judge it. The run is %s",
 	NothingCompared: "--serial has nothing to compare: runs of one worker at a time put no limit on anything that " +
-		"a worker stores, calls or prints under its lock" + idleAdvice,
+		"a worker stores, calls or prints under its lock. For work on a schedule, use --once" + idleAdvice,
 	DefaultAnswers: "what the program does with the real answer to %s: it got 200 and {}. --stubs sets another",
 	TooMuchData: "the comparison with serial runs: a run has left more than %d keys, rows and lines. " +
 		"Give the program less data",
