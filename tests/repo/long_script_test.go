@@ -86,7 +86,7 @@ func TestMakeLongResumes(t *testing.T) {
 		{name: "a late pass of a killed script hides no failure", ran: all + "b1b2", fails: true, script: forget +
 			"FAILING=b1 " + long + `; sed -n 's/ m.b failed$/ m\/b passed/p' ` + record + " >>" + record +
 			"; FAILING=b1 " + long},
-		{name: "a line in a log does not decide", ran: all, fails: true, script: forget + "FAILING=a FORGING=a2 " + long},
+		{name: "a logged line does not count", ran: all, fails: true, script: forget + "FAILING=a FORGING=a2 " + long},
 		{name: "a package that checks at its exit", ran: "a1a2", fails: true,
 			script: "echo //holdfast:resume-whole >>a/p_test.go && " + forget + "KILLING=a2 " + long},
 		{name: "that package resumes whole", script: long, ran: all},
