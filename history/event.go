@@ -277,6 +277,9 @@ const (
 	Stop  = "stop"
 	// Never is recorded once for a fault whose trigger did not fire.
 	Never = "never"
+	// Skipped is recorded once for a fault that was impossible when its trigger fired, such as a
+	// failover without a live replica. What has the reason. The fault has had no effect.
+	Skipped = "skipped"
 )
 
 // Promotion is the fault kind for a promotion that the nodes decided on themselves. It is

@@ -26,7 +26,7 @@ type role struct {
 var roles = []role{
 	{"support", "internal/files/... internal/system/... internal/text", nil},
 	{"lock interface", "impl", []string{"support"}},
-	{"records", "history checker/checks resource/value internal/app/plan internal/app/orders", []string{"support"}},
+	{"records", "history checker/checks internal/family resource/value internal/app/plan internal/app/orders", []string{"support"}},
 	{"locks", "impl/...", []string{"lock interface"}},
 	{"checks", "checker/...", []string{"records"}},
 	{"core", "scenarios nemesis cluster harness/play harness/blame", []string{"lock interface", "records"}},
