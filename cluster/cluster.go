@@ -163,6 +163,18 @@ const (
 // ErrUnsupported means that the world does not support a fault.
 var ErrUnsupported = errors.New("this world cannot do that")
 
+// ErrImpossible matches the error of an operation that the current state of its target rules out, such as
+// a flush of a dead node. The operation has had no effect. Its fault is skipped, and the run continues.
+var ErrImpossible = errors.New("impossible at this moment")
+
+// Impossible returns an error that matches [ErrImpossible], and whose text is only the formatted reason.
+func Impossible(format string, args ...any) error { return impossible(fmt.Sprintf(format, args...)) }
+
+type impossible string
+
+func (e impossible) Error() string      { return string(e) }
+func (impossible) Is(target error) bool { return target == ErrImpossible }
+
 // Cluster is a running world. Its fault operations are in the interfaces below; a world implements those
 // that correspond to its abilities.
 type Cluster interface {
@@ -308,6 +320,13 @@ type Promoter interface {
 	// PrimaryNode returns the node that clients currently reach.
 	PrimaryNode() string
 	Promote(ctx context.Context, node string) error
+}
+
+// Rejoiner ends the split brain that a promotion leaves if the old primary is still running.
+type Rejoiner interface {
+	// Rejoin makes a node a replica of the current primary, unless it is the primary. A node that is
+	// down or stalled becomes one when it is back.
+	Rejoin(ctx context.Context, node string) error
 }
 
 // Deposition is the way in which a replica in a Redis Cluster replaces a running primary.

@@ -252,8 +252,8 @@ type Nemesis struct {
 	ID int `json:"id"`
 	// Fault is the kind: pause, cut, partition, clock, ...
 	Fault string `json:"fault"`
-	// Phase is "start" or "stop". An instantaneous fault, such as a clock jump, has only a start
-	// event until it is healed.
+	// Phase is "start" or "stop", or for a fault that did not happen "never" or "skipped". An
+	// instantaneous fault, such as a clock jump, has only a start event until it is healed.
 	Phase string `json:"phase"`
 	// On lists the affected nodes, clients or links.
 	On []string `json:"on,omitempty"`

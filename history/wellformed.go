@@ -305,7 +305,7 @@ func (f *validator) nemesis(n *Nemesis) {
 	}
 	started := f.faults[n.ID]
 	switch n.Phase {
-	case Never: // not paired with another event
+	case Never, Skipped: // not paired with another event
 	case Start:
 		if started != nil {
 			f.problem("fault %d starts a second time", n.ID)
@@ -327,7 +327,7 @@ func (f *validator) nemesis(n *Nemesis) {
 		}
 		started.stopped = true
 	default:
-		f.problem("the nemesis phase %q is not one of start, stop and never", n.Phase)
+		f.problem("the nemesis phase %q is not one of start, stop, never and skipped", n.Phase)
 	}
 }
 

@@ -21,7 +21,11 @@ type Driver struct {
 	record  func(history.Event)
 	// ctx is used for injecting and healing. It outlives the run's context, so that faults
 	// are healed after Ctrl-C.
-	ctx context.Context
+	ctx     context.Context
+	claims  *claims
+	stagger stagger
+	// watching lists the steps that an event triggers.
+	watching []int
 
 	mu      sync.Mutex
 	counts  []int  // matching events so far, per step
@@ -46,23 +50,23 @@ type active struct {
 // ErrInject is wrapped by the error for a fault that could not be injected.
 var ErrInject = errors.New("inject")
 
-// errNoHolder means that a fault targets the holder while there is none. That depends on the lock
-// and does not fail the run: the fault is listed as never triggered.
-var errNoHolder = errors.New("no client holds the lock at this moment")
-
-// errNoKey is like errNoHolder, for a fault that aims at a key.
-var errNoKey = errors.New("no node has the key at this moment")
-
 // healTimeout bounds one heal; a heal that takes longer has failed.
 const healTimeout = 30 * time.Second
 
 // NewDriver returns a driver for the steps of a plan that apply to the cluster.
 func NewDriver(plan Plan, c cluster.Cluster, ttl time.Duration, record func(history.Event)) *Driver {
 	plan = plan.For(c.Topology())
-	return &Driver{
+	d := &Driver{
 		plan: plan, cluster: c, ttl: ttl, record: record,
-		ctx: context.Background(), counts: make([]int, len(plan)), struck: make([]bool, len(plan)), active: map[int]*active{},
+		ctx: context.Background(), claims: newClaims(), stagger: stagger(len(plan)),
+		counts: make([]int, len(plan)), struck: make([]bool, len(plan)), active: map[int]*active{},
 	}
+	for i, step := range plan {
+		if !step.When.timed() {
+			d.watching = append(d.watching, i)
+		}
+	}
+	return d
 }
 
 // Start schedules the steps that are triggered by time. Steps at time zero are injected before
@@ -70,7 +74,7 @@ func NewDriver(plan Plan, c cluster.Cluster, ttl time.Duration, record func(hist
 func (d *Driver) Start() {
 	for i := range d.plan {
 		if step := d.plan[i]; step.When.timed() {
-			d.after(staggered(step.When.At.Of(d.ttl), i), func() { d.inject(i, history.Event{}) })
+			d.schedule(i, step.When.At, history.Event{})
 		}
 	}
 }
@@ -81,9 +85,9 @@ func (d *Driver) Observe(ev history.Event) {
 		return
 	}
 	d.follow(ev)
-	for i := range d.plan {
+	for _, i := range d.watching {
 		step := &d.plan[i]
-		if step.When.timed() || !step.When.matches(ev) {
+		if !step.When.matches(ev) {
 			continue
 		}
 		d.mu.Lock()
@@ -91,7 +95,7 @@ func (d *Driver) Observe(ev history.Event) {
 		fire := d.counts[i] == max(step.When.Nth, 1) && !d.closed
 		d.mu.Unlock()
 		if fire {
-			d.after(staggered(step.When.After.Of(d.ttl), i), func() { d.inject(i, ev) })
+			d.schedule(i, step.When.After, ev)
 		}
 	}
 }
@@ -101,9 +105,12 @@ func (d *Driver) follow(ev history.Event) {
 	if ev.Op == nil {
 		return
 	}
+	op := ev.Op
+	if op.F == history.Crash {
+		d.claims.exited(op.Client)
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	op := ev.Op
 	switch {
 	case op.F == history.Acquire && op.Type == history.OK:
 		d.holders = append(d.holders, op.Client)
@@ -115,19 +122,11 @@ func (d *Driver) follow(ev history.Event) {
 	}
 }
 
-// staggered offsets a wait by a few nanoseconds, since timers that fire at the same instant run in
-// any order. The steps of a plan start one nanosecond apart:
-//
-//	at 0.5ttl: cut c1 from n3    0.5 TTL
-//	at 0.5ttl: cut c2 from n1    0.5 TTL and 1 ns
-//
-// Their durations are offset by multiples of the number of steps, so that no end coincides with
-// another step's start.
-func staggered(wait time.Duration, by int) time.Duration {
-	if wait <= 0 {
-		return wait
-	}
-	return wait + time.Duration(by)
+// schedule injects a step after a wait. ev is the event that has triggered it, if any.
+func (d *Driver) schedule(number int, wait Span, ev history.Event) {
+	waited := wait.Of(d.ttl)
+	lasts := d.stagger.end(number, waited, d.plan[number].For.Of(d.ttl))
+	d.after(d.stagger.start(number, waited), func() { d.inject(number, ev, lasts) })
 }
 
 // after runs f after wait, or immediately if wait is not positive. HealAll cancels or waits for it.
@@ -148,9 +147,9 @@ func (d *Driver) after(wait time.Duration, f func()) {
 	}))
 }
 
-// scene returns the Scene for a fault triggered by ev.
-func (d *Driver) scene(ev history.Event) Scene {
-	s := Scene{Cluster: d.cluster, TTL: d.ttl}
+// scene returns the Scene for a step triggered by ev.
+func (d *Driver) scene(step Step, ev history.Event) Scene {
+	s := Scene{Cluster: d.cluster, TTL: d.ttl, claims: d.claims, temporary: !step.For.IsZero()}
 	if ev.Op != nil {
 		s.Caller = ev.Op.Client
 	}
@@ -168,7 +167,7 @@ func (d *Driver) scene(ev history.Event) Scene {
 	return s
 }
 
-func (d *Driver) inject(number int, ev history.Event) {
+func (d *Driver) inject(number int, ev history.Event, lasts time.Duration) {
 	step := d.plan[number]
 	d.mu.Lock()
 	if d.closed {
@@ -182,9 +181,12 @@ func (d *Driver) inject(number int, ev history.Event) {
 	d.mu.Unlock()
 	kind := step.Fault.Kind()
 	began := time.Now()
-	effect, err := step.Fault.Inject(d.ctx, d.scene(ev))
+	effect, err := step.Fault.Inject(d.ctx, d.scene(step, ev))
 	took := time.Since(began)
-	if errors.Is(err, errNoHolder) || errors.Is(err, errNoKey) {
+	if errors.Is(err, cluster.ErrImpossible) {
+		d.record(history.Event{Nemesis: &history.Nemesis{
+			ID: id, Fault: kind, Phase: history.Skipped, What: err.Error(), Why: step.When.String(),
+		}})
 		return
 	}
 	if err != nil {
@@ -205,7 +207,7 @@ func (d *Driver) inject(number int, ev history.Event) {
 	case effect.Over:
 		d.heal(a)
 	case !step.For.IsZero():
-		d.after(staggered(step.For.Of(d.ttl), number*len(d.plan)), func() { d.heal(a) })
+		d.after(lasts, func() { d.heal(a) })
 	}
 }
 
@@ -274,8 +276,8 @@ func (d *Driver) Err() error {
 	return errors.Join(d.errs...)
 }
 
-// Unfired lists the steps that were never triggered. A run whose fault never happened is
-// inconclusive.
+// Unfired lists the steps that were never triggered, or were skipped. A run whose fault never
+// happened is inconclusive.
 func (d *Driver) Unfired() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -4,7 +4,8 @@
 // A fault is a plain value. Its Inject method returns an Effect that includes the function to
 // heal it, so exactly what was done is undone, even if a target such as "the holder" has
 // changed since. Faults use only the operations of package cluster and work in every world
-// that supports them. To add a fault, see docs/how-to/extending.md.
+// that supports them. Faults that overlap on a target combine by one rule, in combine.go.
+// To add a fault, see docs/how-to/extending.md.
 package nemesis
 
 import (
@@ -24,7 +25,8 @@ type Fault interface {
 	Kind() string
 	// Needs lists the abilities that the world must have.
 	Needs() []cluster.Ability
-	// Inject applies the fault. If it returns an error, the fault has had no effect.
+	// Inject applies the fault. If it returns an error, the fault has had no effect. An error that
+	// matches [cluster.ErrImpossible] skips the fault, and any other fails the run.
 	Inject(ctx context.Context, s Scene) (Effect, error)
 }
 
@@ -39,6 +41,11 @@ type Scene struct {
 	Holder string
 	// Node is the node that executed the triggering command, if any.
 	Node string
+
+	// claims are those of the run's other faults. They are nil unless a driver has made the scene.
+	claims *claims
+	// temporary is set if the fault has a duration.
+	temporary bool
 }
 
 // Effect is what an injection did and how to undo it.
@@ -110,6 +117,9 @@ func (s Scene) resolve(targets []string) ([]string, error) {
 			}
 		}
 	}
+	if len(out) == 0 && slices.Contains(targets, wordReplicas) && hasReplicas(s.Cluster.Topology()) {
+		return nil, cluster.Impossible("the primary has no live replica")
+	}
 	if len(out) == 0 {
 		return nil, fmt.Errorf("no target: name a node, a client or one of %v", Words())
 	}
@@ -122,7 +132,7 @@ func (s Scene) resolveOne(target string) ([]string, error) {
 	switch target {
 	case wordHolder:
 		if s.Holder == "" {
-			return nil, fmt.Errorf("%w, so the target %q does not exist", errNoHolder, target)
+			return nil, cluster.Impossible("no client holds the lock")
 		}
 		return []string{s.Holder}, nil
 	case wordCaller:

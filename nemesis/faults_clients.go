@@ -6,13 +6,18 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 )
 
-// onClient returns the cluster as T, and the single client that a fault targets.
+// onClient returns the cluster as T, and the single client that a fault targets, which must be alive.
 func onClient[T any](s Scene, target, fallback string) (v T, client string, err error) {
 	if v, err = clusterAs[T](s); err != nil {
 		return v, "", err
 	}
-	client, err = s.resolveSingle(target, fallback)
-	return v, client, err
+	if client, err = s.resolveSingle(target, fallback); err != nil {
+		return v, "", err
+	}
+	if s.stateOf(client).crashed {
+		return v, "", cluster.Impossible("%s has crashed or exited", client)
+	}
+	return v, client, nil
 }
 
 // Pause suspends a client, like a GC pause, a page fault or a stopped VM. None of its code
@@ -31,17 +36,15 @@ func (Pause) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanPau
 
 // Inject implements [Fault].
 func (f Pause) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, client, err := onClient[cluster.Pauser](s, f.Client, wordHolder)
+	_, client, err := onClient[cluster.Pauser](s, f.Client, wordHolder)
 	if err != nil {
 		return Effect{}, err
 	}
-	if err := v.PauseClient(ctx, client); err != nil {
+	heal, err := s.claim(ctx, subject{name: client}, claim{paused: true})
+	if err != nil {
 		return Effect{}, err
 	}
-	return Effect{
-		On: []string{client}, What: client + " paused",
-		Heal: func(ctx context.Context) error { return v.ResumeClient(ctx, client) },
-	}, nil
+	return Effect{On: []string{client}, What: client + " paused", Heal: heal}, nil
 }
 
 // Crash terminates a client permanently, like kill -9. It is never healed.
@@ -57,11 +60,11 @@ func (Crash) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanCra
 
 // Inject implements [Fault].
 func (f Crash) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, client, err := onClient[cluster.Pauser](s, f.Client, wordHolder)
+	_, client, err := onClient[cluster.Pauser](s, f.Client, wordHolder)
 	if err != nil {
 		return Effect{}, err
 	}
-	if err := v.CrashClient(ctx, client); err != nil {
+	if _, err := s.claim(ctx, subject{name: client}, claim{crashed: true}); err != nil {
 		return Effect{}, err
 	}
 	return Effect{On: []string{client}, What: client + " died", Died: []string{client}}, nil

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,7 +13,8 @@ import (
 )
 
 // Failover kills the primary and promotes a replica, regardless of how much the replica has
-// received. The old primary stays down.
+// received. If the step has a duration, the old primary then rejoins as a replica; otherwise it
+// stays down. Without a live replica the failover is skipped.
 //
 // With Sentinel, the fault only makes the primary unavailable and the sentinels elect a new
 // one; healing brings the old primary back. The primary is killed or, with Alive, partitioned
@@ -22,7 +24,7 @@ import (
 // replica once they detect it. With [cluster.Force] or [cluster.Takeover], the primary keeps
 // running and its replica replaces it immediately.
 type Failover struct {
-	To string `yaml:"to"` // the default is the first replica
+	To string `yaml:"to"` // the default is the first live replica
 	// Alive leaves the old primary running, so there are two primaries (split brain); clients
 	// follow the new one. It is not supported in a Redis Cluster.
 	Alive bool `yaml:"alive"`
@@ -46,55 +48,92 @@ func (Failover) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f Failover) Inject(ctx context.Context, s Scene) (Effect, error) {
+	s = s.withClaims()
+	defer s.exclusively(&s.claims.failover)()
 	if s.Cluster.Topology() == cluster.RedisCluster {
 		return f.inShard(ctx, s)
-	}
-	v, err := clusterAs[cluster.Servers](s)
-	if err != nil {
-		return Effect{}, err
 	}
 	p, err := clusterAs[cluster.Promoter](s)
 	if err != nil {
 		return Effect{}, err
 	}
 	if e, ok := s.Cluster.(cluster.Elector); ok && e.Elects() {
-		return f.elected(ctx, s, v)
+		return f.elected(ctx, s)
 	}
+	return f.promoted(ctx, s, p)
+}
+
+// promoted replaces the primary of a topology that has no elections.
+func (f Failover) promoted(ctx context.Context, s Scene, p cluster.Promoter) (Effect, error) {
 	old := p.PrimaryNode()
-	replicas, err := s.resolve([]string{wordReplicas})
+	to, done, err := f.successor(s, old)
 	if err != nil {
 		return Effect{}, err
 	}
-	to, err := s.resolveSingle(f.To, replicas[0])
-	if err != nil {
-		return Effect{}, err
-	}
-	what := fmt.Sprintf("%s promoted while %s runs on", to, old)
+	defer done()
+	e := Effect{On: []string{old, to}, What: fmt.Sprintf("%s promoted while %s runs on", to, old)}
+	rejoin := func(ctx context.Context) error { return onName(cluster.Rejoiner.Rejoin, old)(ctx, s) }
 	if !f.Alive {
-		what = fmt.Sprintf("%s killed, %s promoted", old, to)
-		if err := v.Kill(ctx, old); err != nil {
-			return Effect{}, fmt.Errorf("kill %s: %w", old, err)
+		e.What = fmt.Sprintf("%s killed, %s promoted", old, to)
+		// A node that restarts follows the current primary.
+		if rejoin, err = s.claim(ctx, subject{name: old}, claim{down: cluster.Keep}); err != nil {
+			return Effect{}, err
 		}
 	}
 	if err := p.Promote(ctx, to); err != nil {
 		err = fmt.Errorf("promote %s: %w", to, err)
 		if !f.Alive {
-			err = errors.Join(err, v.Restart(ctx, old, cluster.Keep))
+			err = errors.Join(errors.New(err.Error()), rejoin(ctx)) // it cannot be skipped after the kill
 		}
 		return Effect{}, err
 	}
-	return Effect{On: []string{old, to}, What: what}, nil
+	if s.temporary {
+		e.Heal = rejoin
+	}
+	return e, nil
+}
+
+// successor returns the replica to promote. It stays alive until done is called.
+func (f Failover) successor(s Scene, old string) (to string, done func(), err error) {
+	candidates, err := s.resolve([]string{wordReplicas})
+	if err != nil {
+		return "", nil, err
+	}
+	if f.To != "" {
+		if to, err = s.resolveSingle(f.To, ""); err != nil {
+			return "", nil, err
+		}
+		if to == old {
+			return "", nil, cluster.Impossible("%s is the primary already", to)
+		}
+		candidates = []string{to}
+	}
+	for _, node := range candidates {
+		now, done := s.inspect(node)
+		if now.responds() && !now.disconnected {
+			return node, done, nil
+		}
+		done()
+	}
+	return "", nil, noLiveReplica(old, candidates)
+}
+
+func noLiveReplica(primary string, candidates []string) error {
+	return cluster.Impossible("%s has no live replica among %s", primary, strings.Join(candidates, ", "))
 }
 
 // elected makes the primary unavailable and leaves the election to the sentinels.
-func (f Failover) elected(ctx context.Context, s Scene, v cluster.Servers) (Effect, error) {
+func (f Failover) elected(ctx context.Context, s Scene) (Effect, error) {
 	if f.To != "" {
 		return Effect{}, fmt.Errorf("failover to %s: the new primary cannot be chosen in this topology", f.To)
 	}
 	old := s.primary()
+	replicas := slices.DeleteFunc(slices.Clone(s.Cluster.Nodes()), func(node string) bool { return node == old })
+	if !slices.ContainsFunc(replicas, func(node string) bool { return s.stateOf(node).down == "" }) {
+		return Effect{}, noLiveReplica(old, replicas)
+	}
 	if !f.Alive {
-		back := func(ctx context.Context, node string) error { return v.Restart(ctx, node, cluster.Keep) }
-		return onNodes(ctx, s, []string{old}, "killed, the others elect a primary", v.Kill, back)
+		return claimNodes(ctx, s, []string{old}, "killed, the others elect a primary", claim{down: cluster.Keep})
 	}
 	var links []cluster.Link
 	for _, other := range append(s.witnesses(), s.Cluster.Nodes()...) {
@@ -124,11 +163,12 @@ func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 	to := f.To
 	switch {
 	case len(replicas) == 0:
-		return Effect{}, fmt.Errorf("%s has no replica to promote", old)
+		return Effect{}, cluster.Impossible("%s has no live replica", old)
 	case to == "":
 		to = replicas[0]
 	case !slices.Contains(replicas, to):
-		return Effect{}, fmt.Errorf("%s is not a replica of %s, which owns the lock's slot; its replicas are %v", to, old, replicas)
+		return Effect{}, cluster.Impossible("%s is not a replica of %s, which owns the lock's slot; its live replicas are %v",
+			to, old, replicas)
 	}
 	if f.keepsOldPrimary() {
 		if err := e.Depose(ctx, to, cluster.Deposition(f.Mode)); err != nil {
@@ -139,14 +179,15 @@ func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 		}[cluster.Deposition(f.Mode)]
 		return Effect{On: []string{old, to}, What: fmt.Sprintf("%s runs on, %s %s", old, to, how)}, nil
 	}
-	v, err := clusterAs[cluster.Servers](s)
+	restart, err := s.claim(ctx, subject{name: old}, claim{down: cluster.Keep})
 	if err != nil {
 		return Effect{}, err
 	}
-	if err := v.Kill(ctx, old); err != nil {
-		return Effect{}, fmt.Errorf("kill %s: %w", old, err)
+	killed := Effect{On: []string{old, to}, What: fmt.Sprintf("%s killed, the cluster elects %s", old, to)}
+	if s.temporary {
+		killed.Heal = restart
 	}
-	return Effect{On: []string{old, to}, What: fmt.Sprintf("%s killed, the cluster elects %s", old, to)}, nil
+	return killed, nil
 }
 
 // Migrate moves the lock's slot to another primary of a Redis Cluster, as in resharding. The

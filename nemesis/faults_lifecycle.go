@@ -109,10 +109,9 @@ func (f Evict) onNodes(ctx context.Context, s Scene, what, argument string, evic
 		evicted = evicted || found
 		return err
 	}
-	e, err := onNodes(ctx, s, f.Node, what, do, func(context.Context, string) error { return nil })
+	e, err := actOnNodes(ctx, s, f.Node, what, do)
 	if err == nil && !evicted {
-		return Effect{}, errNoKey
+		return Effect{}, cluster.Impossible("no node has a key to evict")
 	}
-	e.Heal, e.Over = nil, true
 	return e, err
 }

@@ -1,8 +1,8 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,50 +62,64 @@ func (Cut) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanCut} 
 
 // Inject implements [Fault].
 func (f Cut) Inject(ctx context.Context, s Scene) (Effect, error) {
-	from, err := s.resolve(f.From)
-	if err != nil {
-		return Effect{}, err
-	}
-	to, err := s.resolve(f.To)
-	if err != nil {
-		return Effect{}, err
-	}
-	links, err := f.Direction.links(from, to)
+	links, err := s.linksBetween(f.From, f.To, f.Direction)
 	if err != nil {
 		return Effect{}, err
 	}
 	return cutAll(ctx, s, links, f.Mode)
 }
 
-// cutAll cuts every link or none.
-func cutAll(ctx context.Context, s Scene, links []cluster.Link, mode cluster.CutMode) (Effect, error) {
-	v, err := clusterAs[cluster.Linker](s)
+// linksBetween resolves two groups of targets, and returns the links between them.
+func (s Scene) linksBetween(fromTargets, toTargets []string, d Direction) ([]cluster.Link, error) {
+	from, err := s.resolve(fromTargets)
+	if err != nil {
+		return nil, err
+	}
+	to, err := s.resolve(toTargets)
+	if err != nil {
+		return nil, err
+	}
+	links, err := d.links(from, to)
+	if err != nil {
+		return nil, err
+	}
+	if links = s.existing(links); len(links) == 0 {
+		return nil, cluster.Impossible("there is no link between %v and %v", from, to)
+	}
+	return links, nil
+}
+
+// existing removes the links that no world has: between two clients, and between a server and the resource.
+func (s Scene) existing(links []cluster.Link) []cluster.Link {
+	clients := s.Cluster.Clients()
+	return slices.DeleteFunc(links, func(l cluster.Link) bool {
+		fromClient, toClient := slices.Contains(clients, l.From), slices.Contains(clients, l.To)
+		if fromClient || toClient {
+			return fromClient && toClient
+		}
+		return l.From == cluster.Resource || l.To == cluster.Resource
+	})
+}
+
+// claimLinks adds a claim on each link, until the effect is healed.
+func claimLinks(ctx context.Context, s Scene, links []cluster.Link, what string, asked claim) (Effect, error) {
+	if _, err := clusterAs[cluster.Linker](s); err != nil {
+		return Effect{}, err
+	}
+	var on []subject
+	for _, l := range links {
+		on = append(on, subject{link: l})
+	}
+	heal, err := s.claimAll(ctx, on, asked)
 	if err != nil {
 		return Effect{}, err
 	}
-	if len(links) == 0 {
-		return Effect{}, errors.New("nothing to cut: both ends are the same")
-	}
-	if mode == "" {
-		mode = cluster.Drop
-	}
-	heal := func(ctx context.Context) error { return restoreLinks(ctx, v, links) }
-	for i, l := range links {
-		if err := v.Cut(ctx, l, mode); err != nil {
-			return Effect{}, errors.Join(fmt.Errorf("cut %v: %w", l, err), restoreLinks(ctx, v, links[:i]))
-		}
-	}
-	return Effect{On: names(links), What: fmt.Sprintf("%s %s", describe(links), past(mode)), Heal: heal}, nil
+	return Effect{On: names(links), What: describe(links) + " " + what, Heal: heal}, nil
 }
 
-func restoreLinks(ctx context.Context, v cluster.Linker, links []cluster.Link) error {
-	var errs []error
-	for _, l := range links {
-		if err := v.Mend(ctx, l); err != nil {
-			errs = append(errs, fmt.Errorf("mend %v: %w", l, err))
-		}
-	}
-	return errors.Join(errs...)
+// cutAll cuts every link or none.
+func cutAll(ctx context.Context, s Scene, links []cluster.Link, mode cluster.CutMode) (Effect, error) {
+	return claimLinks(ctx, s, links, past(mode), claim{cut: cmp.Or(mode, cluster.Drop)})
 }
 
 func past(m cluster.CutMode) string {
@@ -167,13 +181,9 @@ func (f Partition) Inject(ctx context.Context, s Scene) (Effect, error) {
 		}
 		groups[i] = names
 	}
-	// There are no links between clients.
-	clients := s.Cluster.Clients()
-	links := slices.DeleteFunc(Grudge(groups, f.Asymmetric), func(l cluster.Link) bool {
-		return slices.Contains(clients, l.From) && slices.Contains(clients, l.To)
-	})
+	links := s.existing(Grudge(groups, f.Asymmetric))
 	if len(links) == 0 {
-		return Effect{}, fmt.Errorf("a partition into %v cuts no link", groups)
+		return Effect{}, cluster.Impossible("a partition into %v cuts no link", groups)
 	}
 	return cutAll(ctx, s, links, f.Mode)
 }
@@ -222,38 +232,15 @@ func (Delay) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanDel
 
 // Inject implements [Fault].
 func (f Delay) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := clusterAs[cluster.Linker](s)
+	by := f.By.Of(s.TTL)
+	if by < 0 {
+		return Effect{}, fmt.Errorf("the delay must not be negative, got %v", f.By)
+	}
+	links, err := s.linksBetween(f.From, f.To, f.Direction)
 	if err != nil {
 		return Effect{}, err
 	}
-	from, err := s.resolve(f.From)
-	if err != nil {
-		return Effect{}, err
-	}
-	to, err := s.resolve(f.To)
-	if err != nil {
-		return Effect{}, err
-	}
-	links, err := f.Direction.links(from, to)
-	if err != nil {
-		return Effect{}, err
-	}
-	if len(links) == 0 {
-		return Effect{}, errors.New("nothing to delay: both ends are the same")
-	}
-	heal := func(ctx context.Context) error {
-		var errs []error
-		for _, l := range links {
-			errs = append(errs, v.Delay(ctx, l, 0))
-		}
-		return errors.Join(errs...)
-	}
-	for _, l := range links {
-		if err := v.Delay(ctx, l, f.By.Of(s.TTL)); err != nil {
-			return Effect{}, errors.Join(fmt.Errorf("delay %v: %w", l, err), heal(ctx))
-		}
-	}
-	return Effect{On: names(links), What: fmt.Sprintf("%s slower by %s", describe(links), f.By.humanString()), Heal: heal}, nil
+	return claimLinks(ctx, s, links, "slower by "+f.By.humanString(), claim{delay: by})
 }
 
 // LoseReply drops the reply to the nth matching command after injection and closes the

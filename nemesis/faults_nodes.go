@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 )
@@ -23,11 +24,7 @@ func (Stall) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanSta
 
 // Inject implements [Fault].
 func (f Stall) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := clusterAs[cluster.Servers](s)
-	if err != nil {
-		return Effect{}, err
-	}
-	return onNodes(ctx, s, f.Node, "answers nothing", v.Stall, v.Unstall)
+	return claimNodes(ctx, s, f.Node, "answers nothing", claim{stalled: true})
 }
 
 // Disconnect silently drops all traffic to and from nodes, like an unplugged cable or a
@@ -44,42 +41,75 @@ func (Disconnect) Needs() []cluster.Ability { return []cluster.Ability{cluster.C
 
 // Inject implements [Fault].
 func (f Disconnect) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := clusterAs[cluster.Disconnector](s)
-	if err != nil {
-		return Effect{}, err
-	}
-	return onNodes(ctx, s, f.Node, "off the network", v.Disconnect, v.Reconnect)
+	return claimNodes(ctx, s, f.Node, "off the network", claim{disconnected: true})
 }
 
-// onNodes applies do to each target node. If one fails, it undoes the earlier ones.
-func onNodes(ctx context.Context, s Scene, targets []string, what string,
-	do, undo func(context.Context, string) error) (Effect, error) {
+// resolveNodes resolves the targets of a fault on nodes. The default is the primary.
+func (s Scene) resolveNodes(targets []string) ([]string, error) {
 	if len(targets) == 0 {
 		targets = []string{wordPrimary}
 	}
-	nodes, err := s.resolve(targets)
+	return s.resolve(targets)
+}
+
+// claimNodes adds a claim on each target node, until the effect is healed.
+func claimNodes(ctx context.Context, s Scene, targets []string, what string, asked claim) (Effect, error) {
+	nodes, err := s.resolveNodes(targets)
 	if err != nil {
 		return Effect{}, err
 	}
-	heal := func(ctx context.Context, nodes []string) error {
-		var errs []error
-		for _, n := range nodes {
-			if err := undo(ctx, n); err != nil {
-				errs = append(errs, fmt.Errorf("%s: %w", n, err))
-			}
-		}
-		return errors.Join(errs...)
+	var on []subject
+	for _, node := range nodes {
+		on = append(on, subject{name: node})
 	}
-	for i, n := range nodes {
-		if err := do(ctx, n); err != nil {
-			return Effect{}, errors.Join(fmt.Errorf("%s: %w", n, err), heal(ctx, nodes[:i]))
-		}
+	heal, err := s.claimAll(ctx, on, asked)
+	if err != nil {
+		return Effect{}, err
 	}
-	return Effect{On: nodes, What: strings.Join(nodes, ", ") + " " + what, Heal: func(ctx context.Context) error { return heal(ctx, nodes) }}, nil
+	return Effect{On: nodes, What: strings.Join(nodes, ", ") + " " + what, Heal: heal}, nil
 }
 
-// Clock makes the wall clock of nodes jump or run at a different rate. Healing resets the
-// clock to real time, which reverses a jump.
+// nodeAction is an instantaneous action that a node must execute itself.
+type nodeAction func(ctx context.Context, node string) error
+
+// actOnNodes applies an action to the target nodes on which it is possible. There must be one.
+func actOnNodes(ctx context.Context, s Scene, targets []string, what string, do nodeAction) (Effect, error) {
+	nodes, err := s.resolveNodes(targets)
+	if err != nil {
+		return Effect{}, err
+	}
+	var reached, reasons []string
+	for _, node := range nodes {
+		switch err := s.actOn(ctx, node, do); {
+		case errors.Is(err, cluster.ErrImpossible):
+			reasons = append(reasons, err.Error())
+		case err != nil:
+			return Effect{}, fmt.Errorf("%s: %w", node, err)
+		default:
+			reached = append(reached, node)
+		}
+	}
+	if len(reached) == 0 {
+		return Effect{}, cluster.Impossible("%s", strings.Join(reasons, "; "))
+	}
+	return Effect{On: reached, What: strings.Join(reached, ", ") + " " + what, Over: true}, nil
+}
+
+// actOn applies an action to a node, if the node responds.
+func (s Scene) actOn(ctx context.Context, node string, do nodeAction) error {
+	now, done := s.inspect(node)
+	defer done()
+	switch {
+	case now.down != "":
+		return cluster.Impossible("%s is down", node)
+	case now.stalled:
+		return cluster.Impossible("%s is stalled", node)
+	}
+	return do(ctx, node)
+}
+
+// Clock makes the wall clock of nodes jump or run at a different rate. Healing takes back the
+// jump, or the time that the clock has gained or lost.
 type Clock struct {
 	Node []string `yaml:"node"`
 	Jump Span     `yaml:"jump"` // forward, or back when negative
@@ -99,20 +129,16 @@ func (f Clock) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f Clock) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := clusterAs[cluster.Clocks](s)
-	if err != nil {
-		return Effect{}, err
-	}
 	what := jumpWords(f.Jump, s)
-	do := func(ctx context.Context, node string) error { return v.JumpClock(ctx, node, f.Jump.Of(s.TTL)) }
+	asked := &skew{since: time.Now(), jump: f.Jump.Of(s.TTL), rate: 1}
 	switch {
 	case f.Rate < 0:
 		return Effect{}, fmt.Errorf("a clock cannot run at rate %g: use a positive number, such as 1.1 for ten percent fast", f.Rate)
 	case f.Rate != 0:
 		what = fmt.Sprintf("clock runs at %g times real time", f.Rate)
-		do = func(ctx context.Context, node string) error { return v.RateClock(ctx, node, f.Rate) }
+		asked.jump, asked.rate = 0, f.Rate
 	}
-	return onNodes(ctx, s, f.Node, what, do, v.ResetClock)
+	return claimNodes(ctx, s, f.Node, what, claim{skew: asked})
 }
 
 func jumpWords(by Span, s Scene) string {
@@ -144,10 +170,6 @@ func (f Kill) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f Kill) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := clusterAs[cluster.Servers](s)
-	if err != nil {
-		return Effect{}, err
-	}
 	data := f.Data
 	what := "killed, restarts with its data"
 	switch data {
@@ -160,8 +182,7 @@ func (f Kill) Inject(ctx context.Context, s Scene) (Effect, error) {
 	default:
 		return Effect{}, fmt.Errorf("invalid restart mode %q: use keep, lose or fsync", data)
 	}
-	restart := func(ctx context.Context, node string) error { return v.Restart(ctx, node, data) }
-	return onNodes(ctx, s, f.Node, what, v.Kill, restart)
+	return claimNodes(ctx, s, f.Node, what, claim{down: data})
 }
 
 // Flush deletes all keys on nodes, or only their script caches.
@@ -187,10 +208,7 @@ func (f Flush) Inject(ctx context.Context, s Scene) (Effect, error) {
 		what = "loses its script cache"
 	}
 	do := func(ctx context.Context, node string) error { return v.Flush(ctx, node, f.Scripts) }
-	none := func(context.Context, string) error { return nil }
-	e, err := onNodes(ctx, s, f.Node, what, do, none)
-	e.Heal, e.Over = nil, true // what is deleted stays deleted
-	return e, err
+	return actOnNodes(ctx, s, f.Node, what, do)
 }
 
 // ErrorReply makes nodes reject commands with an error, as an overloaded or misconfigured
@@ -214,14 +232,8 @@ func (f ErrorReply) Needs() []cluster.Ability {
 
 // Inject implements [Fault].
 func (f ErrorReply) Inject(ctx context.Context, s Scene) (Effect, error) {
-	v, err := clusterAs[cluster.Erring](s)
-	if err != nil {
-		return Effect{}, err
-	}
 	if f.Reply == "" {
 		return Effect{}, errors.New("error-reply requires a reply that begins with an error code such as OOM, LOADING, BUSY, MISCONF or READONLY")
 	}
-	do := func(ctx context.Context, node string) error { return v.ErrorReply(ctx, node, f.Reply) }
-	undo := func(ctx context.Context, node string) error { return v.ErrorReply(ctx, node, "") }
-	return onNodes(ctx, s, f.Node, "answers "+f.Reply, do, undo)
+	return claimNodes(ctx, s, f.Node, "answers "+f.Reply, claim{reply: f.Reply})
 }

@@ -61,6 +61,14 @@ func (w *World) buildLinks() error {
 	}
 	w.dirs = make(map[cluster.Link]*proxies.Direction)
 	all := w.pairs()
+	// As in the simulator, a fault may name the link between two servers that never talk to each other.
+	for _, from := range w.servers() {
+		for _, to := range w.servers() {
+			if from != to {
+				w.dirs[cluster.Link{From: from, To: to}] = proxies.NewDirection()
+			}
+		}
+	}
 	for _, p := range all {
 		link := cluster.Link{From: p.dialer, To: p.target}
 		for _, l := range []cluster.Link{link, link.Back()} {

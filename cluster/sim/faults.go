@@ -25,7 +25,7 @@ func (w *World) PauseClient(_ context.Context, name string) error {
 		return err
 	}
 	if !c.gate.close() {
-		return fmt.Errorf("client %s is already paused", name)
+		return cluster.Impossible("client %s is already paused", name)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (w *World) CancelCall(_ context.Context, name string) error {
 	cancel := c.cancel
 	w.mu.Unlock()
 	if cancel == nil {
-		return fmt.Errorf("client %s has no call to cancel", name)
+		return cluster.Impossible("client %s has no call to cancel", name)
 	}
 	time.AfterFunc(cancelDelay, cancel)
 	return nil
@@ -156,7 +156,7 @@ func (w *World) Disconnect(_ context.Context, name string) error {
 		return err
 	}
 	if n.disconnected.Swap(true) {
-		return fmt.Errorf("node %s is already disconnected", name)
+		return cluster.Impossible("node %s is already disconnected", name)
 	}
 	w.SetDisconnected(name, true)
 	return nil
@@ -262,7 +262,7 @@ func (w *World) Kill(_ context.Context, name string) error {
 	n.mu.Lock()
 	if n.down.Load() {
 		n.mu.Unlock()
-		return fmt.Errorf("node %s is already down", name)
+		return cluster.Impossible("node %s is already down", name)
 	}
 	n.down.Store(true)
 	n.stalled = false
@@ -294,12 +294,14 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 	switch data {
 	case cluster.Lose:
 		n.wipe()
+		n.disk.replace(nil)
 	case cluster.Fsynced:
 		if n.disk == nil {
 			n.mu.Unlock()
 			return fmt.Errorf("restart %s as of its last fsync: the world was created without Config.Fsync", name)
 		}
 		n.restore(n.disk.synced)
+		clear(n.disk.pending)
 	}
 	after := n.describeAllLocked(history.Lostkeys)
 	for _, ev := range before {
@@ -320,6 +322,7 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 	n.expire()
 	if w.cfg.Topology == cluster.Replicated {
 		w.rejoin(n)
+		w.resyncReplicas(n, data != cluster.Keep)
 	}
 	return nil
 }
@@ -328,24 +331,6 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 func gone(ev event) event {
 	ev.Owner, ev.Value, ev.PTTL = "", "", -2
 	return ev
-}
-
-// rejoin makes a restarted node a replica of the primary, unless it is the primary.
-func (w *World) rejoin(n *node) {
-	w.mu.Lock()
-	primary := w.primary
-	w.mu.Unlock()
-	if n == primary {
-		return
-	}
-	primary.mu.Lock()
-	delete(primary.acks, n.name) // it may have lost what it had
-	primary.mu.Unlock()
-	n.mu.Lock()
-	n.replica = true
-	n.arm()
-	n.mu.Unlock()
-	w.resync(primary, n)
 }
 
 // Stall implements [cluster.Servers].
@@ -357,7 +342,7 @@ func (w *World) Stall(_ context.Context, name string) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.down.Load() || n.stalled {
-		return fmt.Errorf("node %s is already down or stalled", name)
+		return cluster.Impossible("node %s is already down or stalled", name)
 	}
 	n.stalled = true
 	return nil

@@ -156,6 +156,16 @@ func (d *disk) write(now time.Time, key keyID, s keyState) {
 	d.pending[key] = s
 }
 
+// replace stores a complete data set, as a rewrite of the append-only file does. d may be nil.
+func (d *disk) replace(all map[keyID]keyState) {
+	if d == nil {
+		return
+	}
+	clear(d.pending)
+	clear(d.synced)
+	maps.Copy(d.synced, all)
+}
+
 func (d *disk) sync(now time.Time) {
 	if now.Sub(d.at) < fsyncEvery {
 		return
@@ -208,6 +218,11 @@ func (w *World) replicate(from *node, batch map[keyID]keyState, change int64) {
 			w.send(from, to, func() {
 				to.putAll(batch)
 				to.applied = change
+				if to.disk != nil {
+					for id, s := range batch {
+						to.disk.write(time.Now(), id, s)
+					}
+				}
 			})
 		}
 	}
@@ -237,7 +252,11 @@ func (w *World) send(from, to *node, apply func()) {
 		if lost {
 			st.needsResync = true
 		}
+		healedInFlight := lost && l.cut == "" && w.primary == from
 		w.mu.Unlock()
+		if healedInFlight {
+			w.resync(from, to)
+		}
 		if lost {
 			return
 		}
@@ -256,18 +275,68 @@ func (w *World) resync(from, to *node) {
 	}
 	from.mu.Lock()
 	defer from.mu.Unlock()
-	if from.down.Load() {
-		return
+	down := from.down.Load()
+	w.mu.Lock()
+	w.streams[cluster.Link{From: from.name, To: to.name}].needsResync = down
+	w.mu.Unlock()
+	if down {
+		return // its restart will do it
 	}
 	all, change := from.snapshot(), from.change
-	w.mu.Lock()
-	w.streams[cluster.Link{From: from.name, To: to.name}].needsResync = false
-	w.mu.Unlock()
 	w.send(from, to, func() {
 		to.restore(all)
+		to.disk.replace(all)
 		to.applied = change
 		w.acknowledge(to, change)
 	})
+}
+
+// resyncReplicas brings the replicas up to date after a node has restarted, if it is the primary. If it
+// has lost data, they lose the same.
+func (w *World) resyncReplicas(restarted *node, lostData bool) {
+	for _, replica := range w.nodes {
+		if replica == restarted {
+			continue
+		}
+		w.mu.Lock()
+		behind := w.streams[cluster.Link{From: restarted.name, To: replica.name}].needsResync
+		due := w.primary == restarted && (lostData || behind)
+		w.mu.Unlock()
+		if due {
+			w.resync(restarted, replica)
+		}
+	}
+}
+
+// Rejoin implements [cluster.Rejoiner].
+func (w *World) Rejoin(_ context.Context, name string) error {
+	n, err := w.node(name)
+	if err != nil {
+		return err
+	}
+	if w.cfg.Topology != cluster.Replicated {
+		return fmt.Errorf("rejoin %s: topology %s: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
+	}
+	w.rejoin(n)
+	return nil
+}
+
+// rejoin makes a node a replica of the primary, unless it is the primary.
+func (w *World) rejoin(n *node) {
+	w.mu.Lock()
+	primary := w.primary
+	w.mu.Unlock()
+	if n == primary {
+		return
+	}
+	primary.mu.Lock()
+	delete(primary.acks, n.name) // it may have lost what it had
+	primary.mu.Unlock()
+	n.mu.Lock()
+	n.replica = true
+	n.arm()
+	n.mu.Unlock()
+	w.resync(primary, n)
 }
 
 // PrimaryNode implements [cluster.Promoter].
@@ -290,7 +359,7 @@ func (w *World) Promote(_ context.Context, name string) error {
 	n.mu.Lock()
 	if n.down.Load() {
 		n.mu.Unlock()
-		return fmt.Errorf("promote %s: the node is down", name)
+		return cluster.Impossible("promote %s: the node is down", name)
 	}
 	if n.replica {
 		n.replica, n.change, n.acks = false, n.applied, map[string]int64{}
@@ -307,7 +376,7 @@ func (w *World) Promote(_ context.Context, name string) error {
 		w.resetConns(func(c *conn) bool { return c.sess.node == old })
 		for _, other := range w.nodes {
 			if other != n && other != old {
-				w.resync(n, other)
+				w.rejoin(other)
 			}
 		}
 	}

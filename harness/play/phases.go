@@ -34,7 +34,7 @@ func (l *liveness) observe(ev history.Event) {
 	defer l.mu.Unlock()
 	switch op := ev.Op; {
 	case ev.Nemesis != nil:
-		l.faulted = true
+		l.faulted = l.faulted || ev.Nemesis.Phase == history.Start
 	case ev.Server != nil:
 		delete(l.silent, ev.Server.Client)
 	case op == nil:

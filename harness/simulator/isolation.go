@@ -75,7 +75,7 @@ func neverReached(h *history.History) string {
 		case e.Server != nil:
 			return ""
 		case e.Nemesis != nil:
-			disturbed = true
+			disturbed = disturbed || e.Nemesis.Phase == history.Start
 		case op == nil || op.F != history.Acquire || op.Type == history.Invoke:
 		case op.Type != history.Info || op.Running:
 			return ""

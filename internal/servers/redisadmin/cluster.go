@@ -93,7 +93,7 @@ func (d Deployment) Shard(ctx context.Context, slot int) (primary string, replic
 		}
 	}
 	if primary == "" {
-		return "", nil, errors.Join(append([]error{fmt.Errorf("no responding node serves slot %d", slot)}, errs...)...)
+		return "", nil, errors.Join(append([]error{cluster.Impossible("no responding node serves slot %d", slot)}, errs...)...)
 	}
 	return primary, slices.DeleteFunc(slices.Clone(d.Nodes), func(name string) bool { return follows[name] != best.ID }), nil
 }
@@ -121,7 +121,11 @@ func Failover(ctx context.Context, replica Conn, how cluster.Deposition) error {
 	if how != cluster.Force && how != cluster.Takeover {
 		return fmt.Errorf("demote the primary by %q: %w", how, cluster.ErrUnsupported)
 	}
-	return replica.Do(ctx, "CLUSTER", "FAILOVER", strings.ToUpper(string(how))).Err()
+	err := replica.Do(ctx, "CLUSTER", "FAILOVER", strings.ToUpper(string(how))).Err()
+	if err != nil && strings.Contains(err.Error(), "CLUSTER FAILOVER to a") { // a replica, or a slave
+		return cluster.Impossible("the replica has just been elected")
+	}
+	return Refused(err)
 }
 
 // Migration moves a slot from one primary to another: Open, Move as often as needed, Close.

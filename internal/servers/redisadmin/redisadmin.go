@@ -13,6 +13,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -36,6 +37,20 @@ type Deployment struct {
 	Up func(name string) bool
 	// Names maps each address at which servers know each other to the server's name.
 	Names map[string]string
+}
+
+// passingStates are the codes with which a server refuses a valid command while a fault or its
+// aftermath lasts.
+var passingStates = []string{"LOADING", "NOREPLICAS", "MASTERDOWN", "CLUSTERDOWN", "OOM", "MOVED", "ASK", "TRYAGAIN"}
+
+// Refused returns err, as a [cluster.ErrImpossible] if the server has refused a command because of its
+// current state.
+func Refused(err error) error {
+	isPassing := func(word string) bool { return slices.Contains(passingStates, word) }
+	if err != nil && slices.ContainsFunc(strings.Fields(err.Error()), isPassing) {
+		return cluster.Impossible("%v", err)
+	}
+	return err
 }
 
 // Info returns a section of a server's INFO.

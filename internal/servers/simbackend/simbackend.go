@@ -85,6 +85,7 @@ type Nodes interface {
 	cluster.Evicter
 	cluster.Erring
 	cluster.Promoter
+	cluster.Rejoiner
 
 	Endpoints(client string) []impl.Node
 	Dial(ctx context.Context, client, server string) (net.Conn, error)

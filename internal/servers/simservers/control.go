@@ -2,11 +2,11 @@ package simservers
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
@@ -23,7 +23,7 @@ type control struct {
 func (c *control) receive(data []byte) { c.received = append(c.received, data...) }
 func (*control) end()                  {}
 
-var errUnresponsive = errors.New("the server is down, stalled or blocked")
+var errUnresponsive = cluster.Impossible("the server is down, stalled or blocked")
 
 // connect opens a connection that bypasses the network.
 func (s *server) connect(r receiver, fromPort uint32) *socket {

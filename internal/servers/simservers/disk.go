@@ -47,6 +47,7 @@ func (n *node) loseData(data cluster.Data) (err error) {
 			}
 		}
 	case cluster.Lose:
+		n.disk = disk{} // its sizes are those of the old files
 		var entries []os.DirEntry
 		entries, err = os.ReadDir(n.dir)
 		for _, e := range entries {

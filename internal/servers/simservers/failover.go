@@ -16,7 +16,7 @@ func (w *World) PrimaryNode() string {
 	return w.primary.name
 }
 
-// Promote implements [cluster.Promoter]. The old primary keeps its role until it restarts.
+// Promote implements [cluster.Promoter]. The old primary keeps its role until it restarts or rejoins.
 func (w *World) Promote(ctx context.Context, name string) error {
 	if w.cfg.Topology != cluster.Replicated {
 		return fmt.Errorf("promote %s: topology %s: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
@@ -32,14 +32,39 @@ func (w *World) Promote(ctx context.Context, name string) error {
 		}
 		w.effects = append([]func(){func() { w.ResetServer(old.name) }}, w.effects...)
 		for _, other := range w.nodes {
-			if other != n && other != old && other.responds() {
-				if err := other.Do(ctx, "REPLICAOF", cluster.SimHost, n.port).Err(); err != nil {
-					return fmt.Errorf("replica %s: %w", other.name, err)
-				}
+			if other != n && other != old {
+				other.astray = true
+			}
+			if err := other.followIfAstray(); err != nil {
+				return fmt.Errorf("replica %s: %w", other.name, err)
 			}
 		}
 		return nil
 	})
+}
+
+// Rejoin implements [cluster.Rejoiner].
+func (w *World) Rejoin(_ context.Context, name string) error {
+	if w.cfg.Topology != cluster.Replicated {
+		return fmt.Errorf("rejoin %s: topology %s: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
+	}
+	return w.onNode(name, func(n *node) error {
+		n.astray = true
+		return n.followIfAstray()
+	})
+}
+
+// followIfAstray directs a node to the current primary, if that is due and the node responds.
+func (n *node) followIfAstray() error {
+	if !n.astray || !n.responds() {
+		return nil
+	}
+	n.astray = false
+	if n == n.world.primary {
+		return nil
+	}
+	_, err := n.command("REPLICAOF", cluster.SimHost, n.world.primary.port)
+	return err
 }
 
 // watchTilt starts to look for failovers that sentinels in TILT mode miss, after a fault that can
@@ -140,8 +165,13 @@ func (w *World) Shards(ctx context.Context) (primaries []string, err error) {
 // goroutine that delivers packets. [World.Pending] reports an election that never succeeds.
 func (w *World) Depose(ctx context.Context, replica string, how cluster.Deposition) error {
 	return w.onNode(replica, func(n *node) error {
+		was := n.deposing
 		n.deposing = true
-		return redisadmin.Failover(ctx, n.server, how)
+		err := redisadmin.Failover(ctx, n.server, how)
+		if err != nil {
+			n.deposing = was
+		}
+		return err
 	})
 }
 

@@ -1,7 +1,6 @@
 package simservers
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,7 +35,7 @@ func (w *World) onNode(name string, f func(*node) error) error {
 func (w *World) Kill(_ context.Context, name string) error {
 	return w.onNode(name, func(n *node) error {
 		if n.process == nil {
-			return errors.New("it is already down")
+			return cluster.Impossible("it is already down")
 		}
 		if w.cfg.Fsync {
 			n.sync()
@@ -57,7 +56,7 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 		if err := n.loseData(data); err != nil {
 			return err
 		}
-		n.synced = false
+		n.synced, n.astray = false, false
 		if w.cfg.Ensemble != nil {
 			return w.template.startMember(n.server, w.net.newSeed())
 		}
@@ -73,7 +72,7 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 func (w *World) Stall(_ context.Context, name string) error {
 	return w.onNode(name, func(n *node) error {
 		if !n.responds() {
-			return errors.New("it is already down or stalled")
+			return cluster.Impossible("it is already down or stalled")
 		}
 		n.stalled = true
 		w.watchTilt(n)
@@ -88,7 +87,7 @@ func (w *World) Unstall(_ context.Context, name string) error {
 	err := w.onNode(name, func(n *node) error {
 		resumed, n.stalled = n, false
 		n.run()
-		return n.configureErrors()
+		return errors.Join(n.configureErrors(), n.followIfAstray())
 	})
 	for more := resumed != nil; more; {
 		w.do(func() {
@@ -126,35 +125,26 @@ func (n *node) writable(f func() error) error {
 // Flush implements [cluster.Servers].
 func (w *World) Flush(ctx context.Context, name string, scriptsOnly bool) error {
 	return w.onNode(name, func(n *node) error {
-		flush := func() error {
-			if scriptsOnly {
-				return n.Do(ctx, "SCRIPT", "FLUSH").Err()
-			}
-			return n.writable(func() error { return n.Do(ctx, "FLUSHALL").Err() })
+		if !n.responds() {
+			return errUnresponsive
 		}
-		switch {
-		case n.process == nil && !scriptsOnly:
-			return n.loseData(cluster.Lose)
-		case n.process == nil:
-		case n.stalled:
-			n.backlog = append(n.backlog, func() { w.net.err = cmp.Or(w.net.err, flush()) })
-		default:
-			return flush()
+		if scriptsOnly {
+			return redisadmin.Refused(n.Do(ctx, "SCRIPT", "FLUSH").Err())
 		}
-		return nil
+		return redisadmin.Refused(n.writable(func() error { return n.Do(ctx, "FLUSHALL").Err() }))
 	})
 }
 
 // Evict implements [cluster.Evicter].
 func (w *World) Evict(ctx context.Context, name, key string) (found bool, err error) {
 	err = w.onNode(name, func(n *node) error {
-		if !n.responds() || n.replica && w.cfg.Topology == cluster.RedisCluster { // it would redirect the DEL
+		if n.replica && w.cfg.Topology == cluster.RedisCluster { // it would redirect the DEL
 			return nil
 		}
-		return n.writable(func() (err error) {
+		return redisadmin.Refused(n.writable(func() (err error) {
 			found, err = redisadmin.Delete(ctx, n.server, key)
 			return err
-		})
+		}))
 	})
 	return found, err
 }
@@ -244,7 +234,7 @@ func (w *World) setDisconnected(name string, off bool) error {
 	return w.onNode(name, func(n *node) error {
 		if n.disconnected == off {
 			if off {
-				return errors.New("it is already disconnected")
+				return cluster.Impossible("it is already disconnected")
 			}
 			return nil
 		}

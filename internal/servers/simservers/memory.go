@@ -9,9 +9,7 @@ import (
 // ExceedMemory implements [cluster.MemoryLimiter].
 func (w *World) ExceedMemory(ctx context.Context, name, policy string) (evicted bool, err error) {
 	err = w.onNode(name, func(n *node) (err error) {
-		if n.responds() {
-			evicted, err = redisadmin.ExceedMemory(ctx, n.server, policy)
-		}
+		evicted, err = redisadmin.ExceedMemory(ctx, n.server, policy)
 		return err
 	})
 	return evicted, err

@@ -35,6 +35,7 @@ type node struct {
 	stale           bool
 	replica, synced bool
 	deposing        bool              // it was asked to replace its primary, and has not yet
+	astray          bool              // it has yet to be directed to the current primary
 	senders         map[string]string // clients by their addresses
 	current         *execution
 	sends           []func() // what the current turn has written to clients
