@@ -2,7 +2,6 @@ package process
 
 import (
 	"context"
-	"errors"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/proxies"
@@ -16,15 +15,12 @@ type networked interface {
 	Connect(ctx context.Context) error
 }
 
-var errDisconnected = errors.New("the node is off the network")
+var errDisconnected = cluster.Impossible("the node is off the network")
 
-// Disconnect takes a node off the network. It detaches the server if the place supports that, and
-// otherwise drops all traffic on the node's links.
+// Disconnect takes a node off the network, whether it is running or not. It detaches the server if the
+// place supports that, and otherwise drops all traffic on the node's links.
 func (w *World) Disconnect(ctx context.Context, name string) error {
 	return w.onNode(ctx, "disconnect", name, func(n *node) error {
-		if n.server == nil {
-			return errDown
-		}
 		if n.disconnected {
 			return errDisconnected
 		}
@@ -32,6 +28,7 @@ func (w *World) Disconnect(ctx context.Context, name string) error {
 			if err := s.Disconnect(ctx); err != nil {
 				return err
 			}
+			n.detached = true
 		} else {
 			w.switchLinks(name, 1)
 		}
@@ -46,15 +43,13 @@ func (w *World) Reconnect(ctx context.Context, name string) error {
 		if !n.disconnected {
 			return nil
 		}
-		if s, ok := n.server.(networked); ok {
-			if err := s.Connect(ctx); err != nil {
-				return err
-			}
-		} else {
+		if !n.detached {
 			w.switchLinks(name, -1)
+		} else if err := n.server.(networked).Connect(ctx); err != nil {
+			return err
 		}
-		n.disconnected = false
-		return nil
+		n.disconnected, n.detached = false, false
+		return n.followIfAstray(ctx)
 	})
 }
 
@@ -69,18 +64,11 @@ func (w *World) switchLinks(name string, by int) {
 	}
 }
 
-// disconnectAgain detaches a newly started server if its node is disconnected. The server stays on the
-// network until it is ready, since readiness could not be probed otherwise. The caller holds n.mu.
-func (n *node) disconnectAgain(ctx context.Context) error {
-	s, ok := n.server.(networked)
-	if !n.disconnected || !ok {
-		return nil
+// stayDisconnected moves a disconnection from a server that has ended to the node's links, because the
+// next server must be on the network to be probed. The caller holds n.mu.
+func (n *node) stayDisconnected() {
+	if n.detached {
+		n.detached = false
+		n.w.switchLinks(n.name, 1)
 	}
-	return s.Disconnect(ctx)
-}
-
-// isUnreachable reports whether even direct connections cannot reach the node. The caller holds n.mu.
-func (n *node) isUnreachable() bool {
-	_, ok := n.server.(networked)
-	return n.disconnected && ok
 }

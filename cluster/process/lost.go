@@ -88,7 +88,7 @@ func (w *World) Attest(ctx context.Context) error {
 		n := w.nodes[name]
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if n.server == nil || n.stalled || n.isUnreachable() {
+		if n.server == nil || n.stalled || n.detached {
 			return nil
 		}
 		bounded, cancel := context.WithTimeout(ctx, waitBound)

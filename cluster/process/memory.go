@@ -13,7 +13,7 @@ func (w *World) ExceedMemory(ctx context.Context, name, policy string) (evicted 
 		if n.direct == nil || !n.serverKind.can(cluster.CanExceedMemory) {
 			return cluster.ErrUnsupported
 		}
-		if n.server != nil && !n.stalled && !n.isUnreachable() {
+		if n.up() {
 			evicted, err = redisadmin.ExceedMemory(ctx, n.direct, policy)
 		}
 		return err

@@ -18,6 +18,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/children"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
@@ -69,6 +70,8 @@ type node struct {
 	currentRun   *serverRun // of server
 	stalled      bool
 	disconnected bool // from the network
+	detached     bool // its server is, so that even direct connections cannot reach it
+	astray       bool // it has yet to be directed to the current primary
 	closed       bool // the world is closing: nothing may be started
 }
 
@@ -114,6 +117,7 @@ func (n *node) start(ctx context.Context) error {
 	if err := n.clock.beforeStart(time.Now()); err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
+	n.astray = false // the program names the current primary
 	p, err := n.serverKind.program(ctx, n)
 	if err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
@@ -124,6 +128,7 @@ func (n *node) start(ctx context.Context) error {
 	if n.server, err = n.w.place.Start(ctx, p); err != nil {
 		return err
 	}
+	n.clock.afterStart(time.Now())
 	n.watch()
 	n.stalled = false
 	if err := n.awaitReady(ctx); err != nil {
@@ -133,7 +138,7 @@ func (n *node) start(ctx context.Context) error {
 	if err := n.serverKind.started(ctx, n); err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
-	return n.disconnectAgain(ctx)
+	return nil
 }
 
 func (n *node) awaitReady(ctx context.Context) error {
@@ -176,6 +181,7 @@ func (n *node) kill(ctx context.Context) error {
 		return err
 	}
 	n.server, n.stalled = nil, false
+	n.stayDisconnected()
 	return removeSharedMemory(n.dir)
 }
 
@@ -210,10 +216,10 @@ func (w *World) onNode(ctx context.Context, what, name string, f func(n *node) e
 	return nil
 }
 
-var errDown = errors.New("the node is not running")
+var errDown = cluster.Impossible("the node is not running")
 
-// up reports whether the server is running and not stalled. The caller holds n.mu.
-func (n *node) up() bool { return n.server != nil && !n.stalled && !hasExited(n.server) }
+// up reports whether the server is running, and can answer direct connections. The caller holds n.mu.
+func (n *node) up() bool { return n.server != nil && !n.stalled && !n.detached && !hasExited(n.server) }
 
 // answering returns [node.up] once any operation in progress on the node has finished.
 func (w *World) answering(name string) bool {
@@ -312,7 +318,7 @@ func (w *World) Unstall(ctx context.Context, name string) error {
 			return err
 		}
 		n.stalled = false
-		return nil
+		return n.followIfAstray(ctx)
 	})
 }
 
@@ -322,12 +328,24 @@ func (w *World) Flush(ctx context.Context, name string, scriptsOnly bool) error 
 		if n.direct == nil {
 			return cluster.ErrUnsupported
 		}
-		if n.server == nil || n.stalled || n.isUnreachable() {
+		if !n.up() {
 			return errDown
 		}
 		if scriptsOnly {
-			return n.direct.ScriptFlush(ctx).Err()
+			return redisadmin.Refused(n.direct.ScriptFlush(ctx).Err())
 		}
-		return n.direct.FlushAll(ctx).Err()
+		return redisadmin.Refused(n.flushAll(ctx))
 	})
+}
+
+// flushAll deletes all keys, even on a replica.
+func (n *node) flushAll(ctx context.Context) error {
+	err := n.direct.FlushAll(ctx).Err()
+	if !redis.HasErrorPrefix(err, "READONLY") {
+		return err
+	}
+	if err := n.direct.ConfigSet(ctx, "replica-read-only", "no").Err(); err != nil {
+		return err
+	}
+	return errors.Join(n.direct.FlushAll(ctx).Err(), n.direct.ConfigSet(ctx, "replica-read-only", "yes").Err())
 }

@@ -44,18 +44,6 @@ func (tr *tracer) handleReplicaOf(c keyspace.Command) {
 	tr.setRole(role, c.Shown)
 }
 
-// askRole queries the node's role in topologies with elections, and returns "" in others.
-func (tr *tracer) askRole(ctx context.Context) (string, error) {
-	if !tr.trace.w.layout.elects {
-		return "", nil
-	}
-	info, err := tr.node.direct.Info(ctx, "replication").Result()
-	if err != nil {
-		return "", err
-	}
-	return redisadmin.Field(info, "role"), nil
-}
-
 // roleNow returns the role that the trace last saw.
 func (tr *tracer) roleNow() string {
 	tr.mu.Lock()

@@ -7,6 +7,7 @@ import (
 	"net"
 	"path/filepath"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -59,6 +60,9 @@ type ownConn struct {
 	net.Conn
 	own *sync.Map
 }
+
+// SyscallConn lets the pool discard the connections of a server that has restarted since their last use.
+func (c ownConn) SyscallConn() (syscall.RawConn, error) { return c.Conn.(syscall.Conn).SyscallConn() }
 
 func (c ownConn) Close() error {
 	c.own.Delete(c.LocalAddr().String())

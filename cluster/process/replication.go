@@ -13,7 +13,10 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-var _ cluster.Promoter = (*World)(nil)
+var (
+	_ cluster.Promoter = (*World)(nil)
+	_ cluster.Rejoiner = (*World)(nil)
+)
 
 // bootReplicated starts the primary and its replicas, and waits until they are in sync.
 func bootReplicated(ctx context.Context, w *World) error {
@@ -99,14 +102,14 @@ func (w *World) PrimaryNode() string {
 
 // Promote makes a node the primary with the data that it has, and routes the clients to it, closing
 // their connections to the old primary. The other replicas follow the new primary. The old primary is
-// left as it is, as when a failover cannot reach it: it acts as a primary until it is restarted.
+// left as it is, as when a failover cannot reach it: it acts as a primary until it restarts or rejoins.
 func (w *World) Promote(ctx context.Context, name string) error {
 	if w.cfg.Topology != cluster.Replicated {
 		return fmt.Errorf("promote node %s of a %s cluster: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
 	}
 	var old string
 	err := w.onNode(ctx, "promote", name, func(n *node) error {
-		if n.server == nil || n.stalled || n.isUnreachable() {
+		if !n.up() {
 			return errDown
 		}
 		if err := n.direct.ReplicaOf(ctx, "NO", "ONE").Err(); err != nil {
@@ -129,23 +132,37 @@ func (w *World) Promote(ctx context.Context, name string) error {
 	var errs []error
 	for _, other := range w.nodeNames {
 		if other != name && other != old {
-			errs = append(errs, w.follow(ctx, other))
+			errs = append(errs, w.Rejoin(ctx, other))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// follow points a replica at the current primary. A replica that is down finds the primary when it
-// restarts, and one that is stalled or unreachable stays with the old one.
-func (w *World) follow(ctx context.Context, name string) error {
-	return w.onNode(ctx, "turn to the new primary", name, func(n *node) error {
-		if n.server == nil || n.stalled || n.isUnreachable() {
-			return nil
-		}
-		host, port, err := net.SplitHostPort(w.masterOf(name))
-		if err != nil {
-			return err
-		}
-		return n.direct.ReplicaOf(ctx, host, port).Err()
+// Rejoin implements [cluster.Rejoiner]. It does not wait until the node is in sync.
+func (w *World) Rejoin(ctx context.Context, name string) error {
+	if w.cfg.Topology != cluster.Replicated {
+		return fmt.Errorf("rejoin node %s of a %s cluster: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
+	}
+	return w.onNode(ctx, "rejoin", name, func(n *node) error {
+		n.astray = true
+		return n.followIfAstray(ctx)
 	})
+}
+
+// followIfAstray directs a node to the current primary, if that is due and the node is up. The caller
+// holds n.mu.
+func (n *node) followIfAstray(ctx context.Context) error {
+	if !n.astray || !n.up() {
+		return nil
+	}
+	n.astray = false
+	primary := n.w.masterOf(n.name)
+	if primary == "" {
+		return nil
+	}
+	host, port, err := net.SplitHostPort(primary)
+	if err != nil {
+		return err
+	}
+	return n.direct.ReplicaOf(ctx, host, port).Err()
 }

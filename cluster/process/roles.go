@@ -9,9 +9,12 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
-// watchRoles finds the primaries of a Redis Cluster and keeps polling, because the nodes change roles on
-// their own. The polling ends with the trace.
-func (t *trace) watchRoles(ctx context.Context) error {
+// watchNodes polls the nodes of a topology with replicas for what their streams do not show: a change of
+// role in a Redis Cluster, and data that a full sync has replaced. The polling ends with the trace.
+func (t *trace) watchNodes(ctx context.Context) error {
+	if !t.w.clustered() && !t.w.cfg.Topology.Replicates() {
+		return nil
+	}
 	for _, name := range t.w.nodeNames {
 		role, _, err := redisadmin.Role(ctx, t.w.nodes[name].direct)
 		if err != nil {
@@ -20,7 +23,7 @@ func (t *trace) watchRoles(ctx context.Context) error {
 		t.tracers[name].setPrimary(role == redisadmin.Master)
 	}
 	for _, tr := range t.tracers {
-		t.wg.Go(tr.watchRole)
+		t.wg.Go(tr.watch)
 	}
 	return nil
 }
@@ -28,23 +31,35 @@ func (t *trace) watchRoles(ctx context.Context) error {
 // roleEvery is the interval at which a node's role is polled.
 const roleEvery = 50 * time.Millisecond
 
-func (tr *tracer) watchRole() {
+func (tr *tracer) watch() {
 	ctx := tr.trace.ctx
 	for wait.For(ctx, roleEvery) == nil {
 		if !tr.trace.w.answering(tr.node.name) {
 			continue
 		}
-		role, _, err := redisadmin.Role(ctx, tr.node.direct)
+		info, err := redisadmin.Info(ctx, tr.node.direct, "replication")
 		if err != nil {
 			continue // it was killed or stopped just now
 		}
-		switch now, before := role == redisadmin.Master, tr.isPrimary(); {
-		case now && !before:
+		source := sourceOf(info)
+		isPrimary := redisadmin.Field(info, "role") == redisadmin.Master
+		switch {
+		case !tr.trace.w.clustered():
+		case isPrimary && !tr.isPrimary():
 			tr.promoted(ctx)
-		case !now && before:
-			tr.deposed(ctx)
+		case source != "":
+			tr.setPrimary(false)
 		}
+		tr.refresh(ctx, source)
 	}
+}
+
+// sourceOf returns the ID of the data set that a replica is in sync with, or "", from its INFO.
+func sourceOf(info string) string {
+	if redisadmin.Field(info, "master_link_status") != "up" {
+		return ""
+	}
+	return redisadmin.Field(info, "master_replid")
 }
 
 func (tr *tracer) isPrimary() bool {
@@ -77,18 +92,18 @@ func (tr *tracer) promoted(ctx context.Context) {
 	tr.stream.PromotedInCluster(self, known, tr.node.clock.shows())
 }
 
-// deposed takes a new snapshot of a node once it replicates its new primary. A full sync replaces its
-// data without any command in the trace.
-func (tr *tracer) deposed(ctx context.Context) {
-	info, err := tr.node.direct.Info(ctx, "replication").Result()
-	if err != nil || redisadmin.Field(info, "master_link_status") != "up" {
-		return // not yet
-	}
+// refresh takes a new snapshot of a node that is in sync with another source than at the last one, since a
+// full sync replaces its data without any command in the trace, or if the node had refused the last one.
+func (tr *tracer) refresh(ctx context.Context, source string) {
 	tr.mu.Lock()
-	defer tr.mu.Unlock()
-	tr.primary = false
-	if tr.conn != nil {
-		_ = tr.conn.Close() // the next session takes a snapshot
+	conn, stale := tr.conn, tr.stale
+	replaced := source != "" && source != tr.source
+	tr.mu.Unlock()
+	if !stale && !replaced {
+		return
+	}
+	if _, err := tr.snapshot(ctx); err == nil && conn != nil {
+		_ = conn.Close() // the next session takes the snapshot
 	}
 }
 

@@ -10,13 +10,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
-	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // MasterName is the name under which the sentinels monitor the primary and its replicas.
@@ -25,15 +23,6 @@ const MasterName = cluster.MasterName
 // bootDownAfter is down-after-milliseconds until all servers are up and the trace runs. It prevents an
 // election during startup, however slow the machine is.
 const bootDownAfter = startBound
-
-// recoveryBound bounds the time for the sentinels and nodes to recover once all faults are healed. A
-// node that comes back as a second primary is demoted within about two seconds, and then syncs.
-// slowRecoveryBound is for sentinels with fixed periods, which poll its role every ten seconds and
-// demote it after two reports at least eight seconds apart.
-const (
-	recoveryBound     = 20 * time.Second
-	slowRecoveryBound = 50 * time.Second
-)
 
 // watchedServer is a Redis node monitored by sentinels. It stores its primary in its configuration file,
 // rewrites the file when the sentinels reconfigure it, and restarts in the role that the file gives it.
@@ -197,32 +186,3 @@ func bootSentinel(ctx context.Context, w *World) error {
 // Elects reports whether the nodes elect a new primary on their own when the primary fails. It
 // implements [cluster.Elector].
 func (w *World) Elects() bool { return w.layout.elects }
-
-// AwaitWhole waits until the servers have recovered: all sentinels agree on one primary, and all other
-// nodes are in sync with it. In topologies without elections it returns at once. Call it after all links
-// and servers have been healed. An error names the server that has not recovered.
-func (w *World) AwaitWhole(ctx context.Context) error {
-	if !w.layout.elects {
-		return nil
-	}
-	bound, tilt := recoveryBound, time.Duration(0)
-	for _, name := range w.witnessNames {
-		if w.nodes[name].fixedPeriods {
-			bound = slowRecoveryBound
-		}
-		if w.inTilt(ctx, name) {
-			tilt = redisadmin.TiltPeriod // it reconfigures no node in TILT mode
-		}
-	}
-	ctx, cancel := context.WithTimeout(ctx, bound+tilt)
-	defer cancel()
-	for {
-		err := w.admin().Converged(ctx, w.PrimaryNode())
-		if err == nil {
-			return nil
-		}
-		if ctxErr := wait.For(ctx, 20*time.Millisecond); ctxErr != nil {
-			return fmt.Errorf("the nodes and their sentinels did not recover: %w (last: %w)", ctxErr, err)
-		}
-	}
-}

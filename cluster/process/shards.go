@@ -2,7 +2,6 @@ package process
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -32,25 +31,40 @@ func (w *World) Depose(ctx context.Context, replica string, how cluster.Depositi
 	if !w.clustered() {
 		return fmt.Errorf("demote the primary in topology %s: %w", w.cfg.Topology, cluster.ErrUnsupported)
 	}
-	return w.onNode(ctx, "demote the primary of", replica, func(n *node) error {
-		if n.server == nil || n.stalled {
+	var asked *node
+	err := w.onNode(ctx, "demote the primary of", replica, func(n *node) error {
+		if !n.up() {
 			return errDown
 		}
-		if err := redisadmin.Failover(ctx, n.direct, how); err != nil {
-			return err
-		}
-		ctx, cancel := context.WithTimeout(ctx, waitBound)
-		defer cancel()
-		for {
-			role, _, err := redisadmin.Role(ctx, n.direct)
-			if err == nil && role == redisadmin.Master {
-				return nil
-			}
-			if ctxErr := wait.For(ctx, 5*time.Millisecond); ctxErr != nil {
-				return fmt.Errorf("it was not promoted: %w: %s", errors.Join(ctxErr, err), n.logTail())
-			}
-		}
+		asked = n
+		return redisadmin.Failover(ctx, n.direct, how)
 	})
+	if err != nil {
+		return err
+	}
+	return asked.awaitPromotion(ctx)
+}
+
+// manualFailoverBound exceeds the five seconds after which a replica abandons a manual failover.
+const manualFailoverBound = 6 * time.Second
+
+// awaitPromotion waits until a replica that was asked to replace its primary has done so. Other faults
+// may keep it from getting the votes, and must be able to start and heal meanwhile.
+func (n *node) awaitPromotion(ctx context.Context) error {
+	bounded, cancel := context.WithTimeout(ctx, manualFailoverBound)
+	defer cancel()
+	for wait.For(bounded, 5*time.Millisecond) == nil {
+		if !n.w.answering(n.name) {
+			continue
+		}
+		if role, _, err := redisadmin.Role(bounded, n.direct); err == nil && role == redisadmin.Master {
+			return nil
+		}
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return cluster.Impossible("%s was not elected within %v", n.name, manualFailoverBound)
 }
 
 // OpenSlot starts migrating the lock's slot. From then on, the source node answers requests for keys

@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
+	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 	"github.com/holdfast-io/holdfast/internal/servers/redistrace"
 )
 
@@ -24,26 +27,34 @@ func (tr *tracer) connected(ctx context.Context) error {
 			return err
 		}
 	}
-	role, err := tr.askRole(ctx)
+	info, err := redisadmin.Info(ctx, tr.node.direct, "replication")
 	if err != nil {
 		return err
 	}
-	mark := ""
+	mark, stale := "", false
 	if !first {
 		mark = fmt.Sprintf("holdfast-begin-%s-%d", tr.node.name, tr.connections)
 		if err := tr.node.direct.Echo(ctx, mark).Err(); err != nil {
 			return err
 		}
-		if found, err = tr.snapshot(ctx); err != nil {
+		// A node of a Redis Cluster refuses to read its keys for as long as it is cut off from the others.
+		found, err = tr.snapshot(ctx)
+		stale = tr.trace.w.clustered() && errors.Is(redisadmin.Refused(err), cluster.ErrImpossible)
+		if err != nil && !stale {
 			return err
 		}
 	}
 	tr.mu.Lock()
 	defer tr.unlock()
 	now := tr.node.clock.shows()
-	tr.names = names
+	tr.names, tr.source, tr.stale = names, sourceOf(info), stale
+	if stale {
+		found, mark = maps.Clone(tr.stream.Keys), ""
+	}
 	tr.stream.Reset(found, now, mark)
-	tr.setRole(role, now)
+	if tr.trace.w.layout.elects {
+		tr.setRole(redisadmin.Field(info, "role"), now)
+	}
 	tr.connections++
 	return nil
 }

@@ -112,7 +112,10 @@ const probeLimit = 2 * time.Second
 
 // probe checks whether the node is serving, which for most stores requires its peers. After startup, a
 // restarted member only has to accept connections, because a fault may be keeping it from its peers.
-func (s storeServer) probe(n *node) error {
+func (s storeServer) probe(n *node) error { return s.ready(n, s.standalone || !n.w.booted.Load()) }
+
+// ready checks whether the node accepts connections, and with serving also whether it serves requests.
+func (s storeServer) ready(n *node, serving bool) error {
 	cmd, err := s.describe(n)
 	if err != nil {
 		return err
@@ -123,7 +126,7 @@ func (s storeServer) probe(n *node) error {
 		var d net.Dialer
 		return d.DialContext(ctx, "tcp", n.addr)
 	}
-	if s.standalone || !n.w.booted.Load() {
+	if serving {
 		return cmd.Ready(ctx, dial)
 	}
 	c, err := dial(ctx)

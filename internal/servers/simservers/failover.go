@@ -110,16 +110,13 @@ func (w *World) Pending() []string {
 // into a replica after polling it twice, ten seconds apart.
 const recoveryLimit = 50*time.Second + redisadmin.TiltPeriod
 
-// AwaitRecovery waits until the sentinels agree on a primary and all other nodes follow it. sleep
+// AwaitRecovery waits until the servers agree on their primaries and all replicas are in sync. sleep
 // reports whether the run has ended.
 func (w *World) AwaitRecovery(sleep func(time.Duration) (ended bool)) error {
-	if !w.Elects() {
-		return nil
-	}
 	for start, first := time.Now(), true; ; first = false {
 		err := w.try(func() error {
 			ctx, d := context.Background(), w.admin
-			err := d.Converged(ctx, w.primary.name)
+			err := d.Recovered(ctx, w.cfg.Topology, w.primary.name)
 			for i := 0; err != nil && first && i < len(d.Sentinels); i++ {
 				// This shortens the wait from 40 seconds to 5. Redis 6 refuses it.
 				d.Conn(d.Sentinels[i]).Do(ctx, "SENTINEL", "DEBUG", "info-period", 1000, "publish-period", 500)
@@ -127,7 +124,7 @@ func (w *World) AwaitRecovery(sleep func(time.Duration) (ended bool)) error {
 			return err
 		})
 		if err != nil && time.Since(start) > recoveryLimit {
-			return fmt.Errorf("the nodes and their sentinels did not recover within %v: %w", recoveryLimit, err)
+			return fmt.Errorf("the servers did not recover within %v: %w", recoveryLimit, err)
 		}
 		if err == nil || sleep(500*time.Millisecond) {
 			return nil
