@@ -65,11 +65,13 @@ func coverage(f evidence) Result {
 	if h := &f.History.Header; want.Redirects && (h.Moved == 0 || h.Asked == 0) {
 		miss("clients were redirected %d times by MOVED and %d times by ASK, want both", h.Moved, h.Asked)
 	}
-	if n := len(f.Never); n > 0 {
+	if f.History.Header.Random != "" { // some of its many faults always come too late
+		unmet = append(f.randomCoverage(r.Figures), unmet...)
+	} else if n := len(f.Never); n > 0 {
 		r.Figures[FigureUnstruck] = float64(n)
-	}
-	for _, fault := range f.Never {
-		miss("a fault was never triggered: %s", fault)
+		for _, fault := range f.Never {
+			miss("a fault was never triggered: %s", fault)
+		}
 	}
 	if why := f.History.Header.Stopped; why != "" { // it explains whatever else is unmet
 		unmet = []string{"it was stopped early, because " + why}

@@ -94,6 +94,9 @@ type Header struct {
 	// min-replicas-max-lag in seconds.
 	MinReplicas int `json:"min_replicas,omitempty"`
 	MaxLag      int `json:"max_lag_s,omitempty"`
+	// Random lists the families of the random nemesis that the world could inject, such as "clock,pause", or is
+	// [NoFamily]. It is empty if the run had no random nemesis.
+	Random string `json:"random,omitempty"`
 	// Stopped is why the run was stopped before its scenario ended. The events up to there are complete.
 	Stopped string `json:"stopped,omitempty"`
 	// Void is the reason why no verdict can be drawn from the history: something failed that was
@@ -103,6 +106,9 @@ type Header struct {
 	Coverage Coverage          `json:"coverage"`
 	Versions map[string]string `json:"versions,omitempty"`
 }
+
+// NoFamily is the [Header.Random] of a run whose world could inject none of the selected families.
+const NoFamily = "none"
 
 // Given describes one of the nodes given to a quorum lock, as reported by the node itself.
 type Given struct {

@@ -83,7 +83,7 @@ func (d *Driver) Observe(ev history.Event) {
 	d.follow(ev)
 	for i := range d.plan {
 		step := &d.plan[i]
-		if step.When.timed() || !step.When.matches(ev) {
+		if step.When.timed() || !step.When.matches(ev) || ev.T < int64(step.When.At.Of(d.ttl)) {
 			continue
 		}
 		d.mu.Lock()

@@ -49,7 +49,7 @@ func (p Plan) Missing(have []cluster.Ability) []cluster.Ability {
 // Trigger defines when a step starts: at a given time, or at the nth matching event. The fault
 // is injected before the event's client continues.
 type Trigger struct {
-	// At is a time since the start of the run. It is used if no other field is set.
+	// At is a time since the start of the run. With Op or Command, earlier events do not count.
 	At Span
 	// Op and Type match client events: {op: acquire, type: ok}. Steps inside
 	// the critical section are notes: worked, check, abandon, lost.
@@ -131,6 +131,9 @@ func (t Trigger) String() string {
 	}
 	if t.Client != "" {
 		fmt.Fprintf(&b, " of %s", t.Client)
+	}
+	if !t.timed() && !t.At.IsZero() {
+		fmt.Fprintf(&b, " from %v on", t.At)
 	}
 	if !t.After.IsZero() {
 		fmt.Fprintf(&b, ", %v later", t.After)

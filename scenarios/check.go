@@ -49,6 +49,7 @@ func (d *decoder) check(f *document) {
 	d.positive("/workload/call-timeout", w.CallTimeout)
 	d.positive("/workload/write-timeout", w.WriteTimeout)
 	d.checkWorkload(f)
+	d.checkRandom(f)
 	for key, n := range map[string]int{
 		"acquires-before": f.Coverage.AcquiresBefore, "acquires-during": f.Coverage.AcquiresDuring,
 		"acquires-after": f.Coverage.AcquiresAfter,
@@ -280,7 +281,7 @@ func (d *decoder) checkTrigger(path string, t nemesis.Trigger, c stepScope) {
 		return
 	}
 	for key, needs := range map[string]bool{
-		"at": !event, "type": has("op"), "node": has("command"), "client": event, "nth": event, "after": event,
+		"type": has("op"), "node": has("command"), "client": event, "nth": event, "after": event,
 	} {
 		if has(key) && !needs {
 			d.fail(path+"/"+key, "%s cannot be combined with %s", key, anchorOf(has))

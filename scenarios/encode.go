@@ -45,6 +45,9 @@ func Encode(s *Scenario) ([]byte, error) {
 	if len(steps) > 0 {
 		put("nemesis", steps)
 	}
+	if s.Random != nil {
+		put("random", e.set(reflect.ValueOf(*s.Random)))
+	}
 	put("final", e.all(reflect.ValueOf(s.Final)))
 	if len(s.Expect) > 0 {
 		put("expect", e.expect(s.Expect))

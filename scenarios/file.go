@@ -23,6 +23,7 @@ type document struct {
 	Workload Workload         `yaml:"workload"`
 	Length   nemesis.Span     `yaml:"length"`
 	Nemesis  []step           `yaml:"nemesis"`
+	Random   *Random          `yaml:"random"`
 	Final    Final            `yaml:"final"`
 	Expect   Expect           `yaml:"expect"`
 	Coverage history.Coverage `yaml:"coverage"`
@@ -59,7 +60,7 @@ func (f *document) scenario() *Scenario {
 		Name: f.Name, About: f.About, Source: f.Source,
 		Topology: f.Topology, Nodes: map[cluster.Topology]int{},
 		Servers: f.Servers, Clients: f.Clients, Locks: f.Locks, Workload: f.Workload, Length: f.Length,
-		Final: f.Final, Expect: f.Expect, Coverage: f.Coverage,
+		Random: f.Random, Final: f.Final, Expect: f.Expect, Coverage: f.Coverage,
 	}
 	for t, n := range f.Nodes {
 		s.Nodes[t] = n

@@ -33,14 +33,16 @@ func Names() []string {
 }
 
 // NamesIn lists the embedded scenarios that a world can run for at least one of their locks.
-// Other scenarios can still be requested by name; the run then reports what is missing.
+// Other scenarios can still be requested by name; the run then reports what is missing. A scenario
+// with a random nemesis is not listed, since it takes long and has no expected result.
 func NamesIn(world cluster.World) []string {
 	return slices.DeleteFunc(Names(), func(name string) bool {
 		s, err := Load(name)
 		if err != nil {
 			panic(fmt.Sprintf("scenarios: the embedded %s: %v", name, err)) // a test loads them all
 		}
-		return world == cluster.Sim && !slices.ContainsFunc(slices.Collect(maps.Values(s.Topology)), cluster.Topology.Simulated)
+		isSimulated := slices.ContainsFunc(slices.Collect(maps.Values(s.Topology)), cluster.Topology.Simulated)
+		return s.Random != nil || world == cluster.Sim && !isSimulated
 	})
 }
 

@@ -25,6 +25,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
 	"github.com/holdfast-io/holdfast/resource/value"
@@ -60,6 +62,11 @@ type Job struct {
 	Topology string        `json:"topology,omitempty"`
 	Seed     uint64        `json:"seed"`
 	TTL      time.Duration `json:"ttl_ns,omitempty"`
+	// Nemesis lists families of faults, separated by commas. It and NemesisInterval replace the settings of the
+	// scenario's random nemesis, and TimeLimit replaces its length. Other scenarios ignore all three.
+	Nemesis         string        `json:"nemesis,omitempty"`
+	NemesisInterval nemesis.Span  `json:"nemesis_interval,omitzero"`
+	TimeLimit       time.Duration `json:"time_limit_ns,omitempty"`
 	// Resource is where the protected resource is stored. Zero means in the harness. Its password is
 	// not saved.
 	Resource value.Place `json:"resource,omitzero"`
@@ -103,6 +110,15 @@ func (j Job) Dir(root string) string {
 	}
 	if j.TTL != 0 {
 		leaf += "-ttl" + j.TTL.String()
+	}
+	if j.Nemesis != "" {
+		leaf += "-" + strings.ReplaceAll(j.Nemesis, ",", "+")
+	}
+	if !j.NemesisInterval.IsZero() {
+		leaf += "-every" + j.NemesisInterval.String()
+	}
+	if j.TimeLimit != 0 {
+		leaf += "-" + text.Duration(j.TimeLimit)
 	}
 	leaf += fmt.Sprintf("-%d", j.Seed)
 	return filepath.Join(root, name, infile.BaseName(j.Lock), leaf)

@@ -48,7 +48,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	}
 	if stored != nil && stored.HistorySHA256 == h.SHA256() {
 		k.Settle = storedVerdict(*stored).settle
-		return k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+		return k.assess(ctx, k.recordedConfig(ctx, s, lock, j, h.Header), lock, j, res)
 	}
 	if h.Header.Void != "" {
 		res.Err = errors.New(h.Header.Void)
@@ -56,7 +56,7 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 	if lock.New != nil {
 		lock = k.complete(ctx, lock, j)
 	}
-	run := k.assess(ctx, k.recordedConfig(s, lock, j, h.Header), lock, j, res)
+	run := k.assess(ctx, k.recordedConfig(ctx, s, lock, j, h.Header), lock, j, res)
 	if noScenario != nil && !j.Auto {
 		return judge.WithoutExpectations(run, j.Scenario)
 	}
@@ -64,10 +64,12 @@ func (k Kit) Check(ctx context.Context, j store.Job, h *history.History, stored 
 }
 
 // recordedConfig returns the configuration of a run that has taken place. It cannot be run.
-func (k Kit) recordedConfig(s *scenarios.Scenario, lock impl.Spec, j store.Job, header history.Header) play.Config {
+func (k Kit) recordedConfig(
+	ctx context.Context, s *scenarios.Scenario, lock impl.Spec, j store.Job, header history.Header,
+) play.Config {
 	fitted := *fit(s, lock, j)
 	if cfg, err := k.Configure(s, lock, j, ""); err == nil { // the kit may lack the run's world
-		fitted = *cfg.Scenario
+		fitted = *cfg.WithRandomFaults(ctx).Scenario
 	}
 	fitted.Name, lock.Name = header.Scenario, header.Lock
 	return play.Config{

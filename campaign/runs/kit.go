@@ -94,8 +94,12 @@ func (k Kit) configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir s
 // fit returns a copy of a scenario as a job runs it.
 func fit(s *scenarios.Scenario, lock impl.Spec, j store.Job) *scenarios.Scenario {
 	fitted := *s
-	if (j.Auto || lock.File != "") && j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario) { // the scenario was not written for this lock
+	isBuiltIn := j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario)
+	if isBuiltIn && (j.Auto || lock.File != "" || s.Random != nil) { // the scenario was not written for this lock
 		fitted.Suit(lock)
+	}
+	if s.Random != nil {
+		overrideRandom(&fitted, j)
 	}
 	if j.Auto {
 		fitted.Expect = nil

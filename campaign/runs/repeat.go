@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/store"
@@ -36,6 +37,15 @@ func Repeat(j store.Job) string {
 	}
 	if j.Auto {
 		b.WriteString(" --auto")
+	}
+	if j.Nemesis != "" {
+		fmt.Fprintf(&b, " --nemesis %s", j.Nemesis)
+	}
+	if !j.NemesisInterval.IsZero() {
+		fmt.Fprintf(&b, " --nemesis-interval %s", j.NemesisInterval)
+	}
+	if j.TimeLimit != 0 {
+		fmt.Fprintf(&b, " --time-limit %s", text.Duration(j.TimeLimit))
 	}
 	fmt.Fprintf(&b, " --seed %d", j.Seed)
 	if j.TTL != 0 {

@@ -96,6 +96,7 @@ func (k Kit) runJob(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 	if err != nil {
 		return Failed(j, err), nil
 	}
+	cfg = cfg.WithRandomFaults(ctx) // confirmation runs vary the faults that were drawn
 	dir := ""
 	if keep.Root != "" {
 		dir = j.Dir(keep.Root)

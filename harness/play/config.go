@@ -47,6 +47,9 @@ type Config struct {
 	// Callers enables [Result.Callers], in the simulator only. It does not change the history.
 	Callers bool
 
+	// random is [history.Header.Random]; see [Config.WithRandomFaults].
+	random string
+
 	_ struct{} // named fields only
 }
 
@@ -145,7 +148,7 @@ func (c Config) header(nodes int, store Store) history.Header {
 		OtherTTL:      s.Workload.ExtendTTL.Given || ttl != s.Workload.LockTTL.Of(c.TTL),
 		MinHold:       c.Lock.MinHold, Keys: c.Lock.DeclaredKeysOf(s.Workload.Names()...),
 		LivenessBound: s.Final.Wait.Of(c.TTL), Coverage: s.Coverage, Versions: versions(store),
-		MinReplicas: c.Servers().MinReplicasToWrite, MaxLag: c.Servers().MinReplicasMaxLag,
+		MinReplicas: c.Servers().MinReplicasToWrite, MaxLag: c.Servers().MinReplicasMaxLag, Random: c.random,
 	}
 }
 

@@ -66,7 +66,7 @@ var ErrNotBuilt = errors.New(BuildLock)
 
 // Play executes a run in its world.
 func Play(ctx context.Context, c Config) *Result {
-	c = c.WithDefaults()
+	c = c.WithRandomFaults(ctx).WithDefaults()
 	Silence()
 	began := time.Now()
 	r := &Result{}

@@ -2,7 +2,10 @@
 // reports count and color.
 package family
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Family is a group of related kinds of fault.
 type Family string
@@ -42,4 +45,32 @@ func Of(kind string) Family {
 		}
 	}
 	return Other
+}
+
+// all is the word that selects every family of the random nemesis.
+const all = "all"
+
+// Words returns the words that select families.
+func Words() (words []string) {
+	for _, f := range Random() {
+		words = append(words, string(f))
+	}
+	return append(words, all)
+}
+
+// Named returns the families that words select, in the order of reports. No word selects all.
+func Named(words []string) []Family {
+	if len(words) == 0 || slices.Contains(words, all) {
+		return Random()
+	}
+	return slices.DeleteFunc(Random(), func(f Family) bool { return !slices.Contains(words, string(f)) })
+}
+
+// Join returns the names of families, separated by commas.
+func Join(families []Family) string {
+	var names []string
+	for _, f := range families {
+		names = append(names, string(f))
+	}
+	return strings.Join(names, ",")
 }

@@ -4,6 +4,8 @@ package text
 import (
 	"fmt"
 	"strconv"
+	"strings"
+	"time"
 )
 
 // Count returns n and a noun with a regular plural: "1 run", "2 runs".
@@ -28,6 +30,18 @@ func Times(n int) string {
 		return ""
 	}
 	return fmt.Sprintf(" (%d times)", n)
+}
+
+// Duration returns d as a person writes it: "5m" and "24h", not "5m0s" and "24h0m0s".
+func Duration(d time.Duration) string {
+	s := d.String()
+	if strings.HasSuffix(s, "m0s") {
+		s = strings.TrimSuffix(s, "0s")
+	}
+	if strings.HasSuffix(s, "h0m") {
+		s = strings.TrimSuffix(s, "0m")
+	}
+	return s
 }
 
 // Clip shortens s to at most limit runes, the last of which is then an ellipsis. The limit must be positive.

@@ -29,7 +29,7 @@ var roles = []role{
 	{"records", "history checker/checks internal/family resource/value internal/app/plan internal/app/orders", []string{"support"}},
 	{"locks", "impl/...", []string{"lock interface"}},
 	{"checks", "checker/...", []string{"records"}},
-	{"core", "scenarios nemesis cluster harness/play harness/blame", []string{"lock interface", "records"}},
+	{"core", "scenarios nemesis cluster harness/play harness/blame internal/randomfaults", []string{"lock interface", "records"}},
 	{"simulation", "cluster/sim/... cluster/process/keyspace harness/simulator adapter/... adapters internal/servers/...", []string{"core"}},
 	{"real servers", "cluster/process/... cluster/container cluster/programs resource", []string{"simulation"}},
 	{"judge", "internal/pipeline/judge", []string{"checks", "core"}},
