@@ -119,7 +119,7 @@ func checkLeavesNothing(
 		}
 		t.Cleanup(func() { _ = os.RemoveAll(temp) })
 		if signal == syscall.SIGINT {
-			put(t, temp+"/holdfast-abandoned/database.lock", "")
+			put(t, temp+"/holdfast-ABCD2345-1234567/database.lock", "")
 		}
 		adapt := func(cmd *exec.Cmd) {
 			cmd.Env = append(cmd.Env, "TMPDIR="+temp)

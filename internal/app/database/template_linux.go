@@ -102,6 +102,9 @@ func isPublic(dir string) bool {
 func removeAbandoned(parent string) {
 	locks, _ := filepath.Glob(filepath.Join(parent, "holdfast-*", lockFile)) // a malformed pattern finds none
 	for _, path := range locks {
+		if !child.IsTempName(filepath.Base(filepath.Dir(path))) {
+			continue
+		}
 		lock, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 		if err != nil {
 			continue

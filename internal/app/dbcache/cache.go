@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // Variable is the environment variable that moves the cache, or turns it off.
@@ -114,7 +116,9 @@ func (c *Cache) Store(m *Migration, u *Usage, dir string, details any) error {
 	return c.write(m, kept, dir)
 }
 
-var entryName = regexp.MustCompile(`^[0-9a-f]{16}-\w+\.zip$`)
+// entryName matches only generated names: a project's hash and a random text. The user may keep other files in the
+// cache's directory.
+var entryName = regexp.MustCompile(`^[0-9a-f]{16}-[A-Z2-7]{26,}\.zip$`)
 
 // entries returns the most recently used entry first.
 func (c *Cache) entries() (entries []fs.FileInfo) {
@@ -141,9 +145,21 @@ func (c *Cache) evict() {
 	all, _ := os.ReadDir(c.dir) // the next eviction tries again
 	for _, entry := range all {
 		info, err := entry.Info()
-		isUnfinished := err == nil && entry.IsDir() && strings.HasPrefix(entry.Name(), "holdfast-")
+		isUnfinished := err == nil && entry.IsDir() && child.IsTempName(entry.Name())
 		if isUnfinished && time.Since(info.ModTime()) > time.Hour {
-			_ = os.RemoveAll(filepath.Join(c.dir, entry.Name())) // the next eviction tries again
+			removeUnfinished(filepath.Join(c.dir, entry.Name()))
 		}
 	}
+}
+
+// removeUnfinished removes the entry in a temporary directory, and the directory unless it has other files. After an
+// error, the next eviction tries again.
+func removeUnfinished(dir string) {
+	files, _ := os.ReadDir(dir)
+	for _, file := range files {
+		if entryName.MatchString(file.Name()) {
+			_ = os.Remove(filepath.Join(dir, file.Name()))
+		}
+	}
+	_ = os.Remove(dir)
 }

@@ -264,12 +264,40 @@ func TestADamagedEntryIsNotUsed(t *testing.T) {
 	p.want("reused")
 }
 
+// Names as the cache generates them.
+const (
+	unfinishedDir = "holdfast-ABCD2345-1234567"
+	someEntry     = "0123456789abcdef-ABCDEFGHIJKLMNOPQRSTUVWXYZ.zip"
+)
+
+func TestEvictionKeepsWhatTheCacheDidNotCreate(t *testing.T) {
+	p := newProject(t)
+	p.cache.maxEntries = 0
+	foreign := []string{
+		"holdfast-fixtures/seed.sql",
+		"holdfast-backup/" + someEntry,
+		unfinishedDir + "/seed.sql",
+		"0123456789abcdef-backup.zip",
+	}
+	for _, name := range foreign {
+		path := filepath.Join(p.cache.dir, name)
+		put(t, path, "mine")
+		check(t, os.Chtimes(filepath.Dir(path), time.Time{}, time.Now().Add(-2*time.Hour)))
+	}
+	p.cache.evict()
+	for _, name := range foreign {
+		if _, err := os.Stat(filepath.Join(p.cache.dir, name)); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestTheLeastRecentlyUsedEntryIsEvicted(t *testing.T) {
 	p := newProject(t)
 	p.cache.maxEntries = 2
 	age := func(path string) { check(t, os.Chtimes(path, time.Time{}, time.Now().Add(-2*time.Hour))) }
-	put(t, p.cache.dir+"/holdfast-abandoned/x.zip", "")
-	age(p.cache.dir + "/holdfast-abandoned")
+	put(t, filepath.Join(p.cache.dir, unfinishedDir, someEntry), "")
+	age(filepath.Join(p.cache.dir, unfinishedDir))
 	for _, command := range []string{"a", "b"} {
 		p.migration.Command = command
 		check(t, p.migrate())

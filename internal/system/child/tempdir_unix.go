@@ -3,7 +3,6 @@
 package child
 
 import (
-	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,8 +16,6 @@ var cleaners struct {
 	sync.Mutex
 	pipes map[string]*os.File
 }
-
-var tempPrefix = "holdfast-" + rand.Text()[:8] + "-"
 
 // TempDir creates a directory in parent that does not outlive this process, even after kill -9.
 // The caller should still remove it when it is done.

@@ -1,0 +1,15 @@
+package child
+
+import (
+	"crypto/rand"
+	"regexp"
+)
+
+// tempPrefix starts the names of this process's temporary directories.
+var tempPrefix = "holdfast-" + rand.Text()[:8] + "-"
+
+var tempName = regexp.MustCompile(`^holdfast-[A-Z2-7]{8}-[0-9]+$`)
+
+// IsTempName reports whether [TempDir] generates such a name, in any process. A user's directory may start with
+// "holdfast-" too.
+func IsTempName(name string) bool { return tempName.MatchString(name) }
