@@ -107,6 +107,20 @@ func TestTooManyRequests(t *testing.T) {
 	}
 }
 
+func TestReplayKeepsFailOn(t *testing.T) {
+	for _, c := range []struct{ section, args, want string }{
+		{"", "--fail-on availability", "--fail-on availability"},
+		{"fail-on: availability", "", "--fail-on availability"},
+		{"fenced: true", "--fail-on availability", "--fail-on availability"},
+		{"", "--fenced", "--fail-on limit"},
+	} {
+		f, err := parseTestFlags(t, c.section, strings.Fields(c.args)...)
+		if got := f.replay(nil); err != nil || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %q, %v", c, got, err)
+		}
+	}
+}
+
 func TestFailOnOption(t *testing.T) {
 	for _, c := range []struct {
 		section, args string

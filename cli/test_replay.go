@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/reports"
@@ -69,7 +70,7 @@ func (f *testFlags) replay(only *plan.Plan) string {
 	add("topology", runs.Quote(f.Topology), f.Topology != "")
 	add("server", runs.Quote(f.Server), f.Server != "")
 	add("seed", strconv.FormatUint(f.Seed, 10), f.Seed != options.DefaultSeed)
-	add("fail-on", "limit", f.Fenced)
+	add("fail-on", string(f.Threshold()), f.Threshold() != checks.Bug)
 	enable("show-limits", f.Limits)
 	if only != nil {
 		add("plan", runs.Quote(only.String()), true)

@@ -53,6 +53,17 @@ func (o *Options) Resolve(f FrontEnd) error {
 	return nil
 }
 
+// Threshold returns the least severity that fails the test.
+func (o Options) Threshold() checks.Severity {
+	switch {
+	case o.Fenced:
+		return checks.Limit
+	case o.FailOn == string(checks.Availability):
+		return checks.Availability
+	}
+	return checks.Bug
+}
+
 // checkProgram validates the options of an application that consists of commands.
 func (o *Options) checkProgram(f FrontEnd) error {
 	failOn := f.Name("fail-on")

@@ -3,6 +3,7 @@ package search
 import (
 	"slices"
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
@@ -12,10 +13,11 @@ import (
 
 // findings keeps the known findings, and decides which further ones are worth a confirmation. It makes no run.
 type findings struct {
-	// accepted, fenced and first are the user's baseline and options.
-	accepted      func(judge.Finding) bool
-	fenced, first bool
-	learner       *facts.Learner
+	// accepted, threshold and first are the user's baseline and options.
+	accepted  func(judge.Finding) bool
+	threshold checks.Severity
+	first     bool
+	learner   *facts.Learner
 
 	list []*finding.Finding
 	// seen has every finding of any run.
@@ -30,7 +32,8 @@ type findings struct {
 
 func newFindings(s Search, learner *facts.Learner) *findings {
 	return &findings{
-		accepted: s.Accepted, fenced: s.Fenced, first: s.First, learner: learner, attempts: map[attempt]int{},
+		accepted: s.Accepted, threshold: s.Threshold(), first: s.First,
+		learner: learner, attempts: map[attempt]int{},
 	}
 }
 
@@ -62,7 +65,9 @@ func (k *findings) obscures(known *finding.Finding, entry judge.Finding) bool {
 func isUndetermined(cause causes.ID) bool { return cause == causes.Race || cause == causes.Interrupted }
 
 // counts reports whether a finding is severe enough to fail the test.
-func (k *findings) counts(f *finding.Finding) bool { return k.fenced || f.IsBug() }
+func (k *findings) counts(f *finding.Finding) bool {
+	return f.Violation().Severity.AtLeast(k.threshold)
+}
 
 // fails reports whether a finding counts, and no baseline accepts it.
 func (k *findings) fails(f *finding.Finding) bool { return k.counts(f) && k.acceptedKind(f) == "" }

@@ -176,3 +176,32 @@ func TestAnAcceptedBugMayHideAnother(t *testing.T) {
 		}
 	}
 }
+
+func TestFailOnSetsTheLeastSeverityThatFails(t *testing.T) {
+	for _, c := range []struct {
+		failOn, finding string
+		fails           bool
+	}{
+		{"", "crash recovers-late", false},
+		{"bug", "crash recovers-late", false},
+		{"availability", "crash recovers-late", true},
+		{"availability", "pause paused-holder", false},
+		{"limit", "crash recovers-late", true},
+		{"limit", "pause paused-holder", true},
+	} {
+		var s Search
+		s.FailOn, s.Fenced = c.failOn, c.failOn == "limit"
+		s.log = &runLog{}
+		f := parseFinding(t, c.finding)
+		if got := newFindings(s, facts.NewLearner(facts.NewProfile(nil, nil))).fails(f); got != c.fails {
+			t.Errorf("%+v: the search fails: %t", c, got)
+		}
+		if got := s.Report(nil).FailOn; string(got) != cmp.Or(c.failOn, "bug") {
+			t.Errorf("%+v: the report fails on %s", c, got)
+		}
+		// Only damage may fail the search that weighs another finding.
+		if got := s.searchForDamage(f).Report(nil).FailOn; got != "bug" {
+			t.Errorf("%+v: the search for damage fails on %s", c, got)
+		}
+	}
+}

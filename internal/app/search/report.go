@@ -18,15 +18,11 @@ import (
 // Report returns the report of a search's cases, not yet evaluated.
 func (s Search) Report(cases []judge.Case) judge.Report {
 	shards := max(s.Shards, 1)
-	r := judge.Report{
+	return judge.Report{
 		Suite:  judge.Suite{Name: judge.ApplicationSuite, Runs: shards},
 		Shards: judge.Shards{Of: shards, Have: []int{max(s.Shard, 1)}},
-		FailOn: checks.Bug, Mode: judge.ModeAuto, Cases: cases,
+		FailOn: s.Threshold(), Mode: judge.ModeAuto, Cases: cases,
 	}
-	if s.Fenced {
-		r.FailOn = checks.Limit
-	}
-	return r
 }
 
 // newRun returns a result that names the application and its world.

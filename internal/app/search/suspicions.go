@@ -51,6 +51,7 @@ func (d *driver) maySuspect() bool {
 // withSerialRuns returns a search of holdfast's own, which has serial runs as its invariant and reuses the runs so far.
 func (s Search) withSerialRuns() Search {
 	s.Serial, s.Limits, s.Broken = true, false, nil
+	s.FailOn = "" // that search looks for damage, which an availability issue is not
 	s.Deadline, s.Accepted, s.Saved, s.Found, s.Planned, s.Listed = time.Time{}, nil, nil, nil, nil, nil
 	s.log.rewind()
 	return s
