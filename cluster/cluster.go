@@ -342,7 +342,7 @@ const (
 type Sharded interface {
 	// Shard returns the node that serves the lock's slot, and its replicas.
 	Shard(ctx context.Context) (primary string, replicas []string, err error)
-	// Depose makes a replica the primary of its shard, and returns once it is serving.
+	// Depose makes a replica the primary of its shard, unless other faults keep it from getting the votes.
 	Depose(ctx context.Context, replica string, how Deposition) error
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/holdfast-io/holdfast/cluster"
 )
@@ -22,6 +23,8 @@ type claims struct {
 	targets map[subject]*target
 	// failover serializes the failovers of a real world.
 	failover sync.Mutex
+	// migrating is set while the lock's slot moves.
+	migrating atomic.Bool
 }
 
 func newClaims() *claims { return &claims{targets: map[subject]*target{}} }
@@ -50,6 +53,14 @@ func (c *claims) target(of subject) *target {
 		c.targets[of] = t
 	}
 	return t
+}
+
+// stateOf returns what the world has been given for a target.
+func (c *claims) stateOf(of subject) state {
+	t := c.target(of)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return t.given
 }
 
 // exited notes that a client has ended, whatever the cause.
@@ -82,11 +93,8 @@ func (s Scene) exclusively(mu *sync.Mutex) (unlock func()) {
 // inspect returns the state of a server or a client, which no other fault changes until done is called.
 func (s Scene) inspect(name string) (now state, done func()) {
 	c := s.withClaims().claims
-	t := c.target(subject{name: name})
-	done = s.exclusively(&t.turn)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return t.given, done
+	done = s.exclusively(&c.target(subject{name: name}).turn)
+	return c.stateOf(subject{name: name}), done
 }
 
 // stateOf returns the current state of a server or a client.

@@ -24,11 +24,9 @@ type Driver struct {
 	ctx     context.Context
 	claims  *claims
 	stagger stagger
-	// watching lists the steps that an event triggers.
-	watching []int
 
 	mu      sync.Mutex
-	counts  []int  // matching events so far, per step
+	waiting watchlist
 	struck  []bool // whether each step was injected
 	holders []string
 	active  map[int]*active
@@ -53,20 +51,17 @@ var ErrInject = errors.New("inject")
 // healTimeout bounds one heal; a heal that takes longer has failed.
 const healTimeout = 30 * time.Second
 
+// healRetry is the interval at which a heal is repeated while another fault makes it impossible.
+const healRetry = 100 * time.Millisecond
+
 // NewDriver returns a driver for the steps of a plan that apply to the cluster.
 func NewDriver(plan Plan, c cluster.Cluster, ttl time.Duration, record func(history.Event)) *Driver {
 	plan = plan.For(c.Topology())
-	d := &Driver{
+	return &Driver{
 		plan: plan, cluster: c, ttl: ttl, record: record,
 		ctx: context.Background(), claims: newClaims(), stagger: stagger(len(plan)),
-		counts: make([]int, len(plan)), struck: make([]bool, len(plan)), active: map[int]*active{},
+		waiting: newWatchlist(plan, ttl), struck: make([]bool, len(plan)), active: map[int]*active{},
 	}
-	for i, step := range plan {
-		if !step.When.timed() {
-			d.watching = append(d.watching, i)
-		}
-	}
-	return d
 }
 
 // Start schedules the steps that are triggered by time. Steps at time zero are injected before
@@ -85,18 +80,11 @@ func (d *Driver) Observe(ev history.Event) {
 		return
 	}
 	d.follow(ev)
-	for _, i := range d.watching {
-		step := &d.plan[i]
-		if !step.When.matches(ev) {
-			continue
-		}
-		d.mu.Lock()
-		d.counts[i]++
-		fire := d.counts[i] == max(step.When.Nth, 1) && !d.closed
-		d.mu.Unlock()
-		if fire {
-			d.schedule(i, step.When.After, ev)
-		}
+	d.mu.Lock()
+	fired := d.waiting.fire(ev)
+	d.mu.Unlock()
+	for _, i := range fired {
+		d.schedule(i, d.plan[i].When.After, ev)
 	}
 }
 
@@ -205,27 +193,42 @@ func (d *Driver) inject(number int, ev history.Event, lasts time.Duration) {
 	d.mu.Unlock()
 	switch {
 	case effect.Over:
-		d.heal(a)
+		d.healSoon(a)
 	case !step.For.IsZero():
-		d.after(lasts, func() { d.heal(a) })
+		d.after(lasts, func() { d.healSoon(a) })
 	}
 }
 
-// heal undoes one fault, once.
-func (d *Driver) heal(a *active) {
+// healSoon heals a fault as soon as that is possible.
+func (d *Driver) healSoon(a *active) {
+	if !d.heal(a, true) {
+		d.after(healRetry, func() { d.healSoon(a) })
+	}
+}
+
+// heal undoes one fault, once, and reports whether the fault is over. With mayWait, a fault that cannot
+// be healed at this moment stays active.
+func (d *Driver) heal(a *active, mayWait bool) (over bool) {
 	d.mu.Lock()
 	_, there := d.active[a.id]
 	delete(d.active, a.id)
 	d.mu.Unlock()
 	if !there {
-		return
+		return true
 	}
 	stop := &history.Nemesis{ID: a.id, Fault: a.kind, Phase: history.Stop, On: a.effect.On}
 	began := time.Now()
 	if a.effect.Heal != nil {
 		ctx, cancel := context.WithTimeout(d.ctx, healTimeout)
 		defer cancel()
-		if err := a.effect.Heal(ctx); err != nil {
+		err := a.effect.Heal(ctx)
+		if mayWait && errors.Is(err, cluster.ErrImpossible) {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			d.active[a.id] = a
+			return false
+		}
+		if err != nil {
 			stop.Error = err.Error()
 			d.fail(fmt.Errorf("heal %s on %v: %w", a.kind, a.effect.On, err))
 		}
@@ -234,6 +237,7 @@ func (d *Driver) heal(a *active) {
 		stop.Took = time.Since(began).Nanoseconds()
 	}
 	d.record(history.Event{Nemesis: stop})
+	return true
 }
 
 // HealAll heals every active fault, newest first, and prevents new ones from starting. It
@@ -257,10 +261,13 @@ func (d *Driver) HealAll() error {
 	}
 	d.mu.Unlock()
 	slices.SortFunc(left, func(a, b *active) int { return b.id - a.id })
-	for _, a := range left {
-		d.heal(a)
+	for deadline := time.Now().Add(healTimeout); ; time.Sleep(healRetry) {
+		mayWait := time.Now().Before(deadline)
+		left = slices.DeleteFunc(left, func(a *active) bool { return d.heal(a, mayWait) })
+		if len(left) == 0 {
+			return d.Err()
+		}
 	}
-	return d.Err()
 }
 
 func (d *Driver) fail(err error) {

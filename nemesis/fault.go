@@ -57,7 +57,7 @@ type Effect struct {
 	// Deed is the action of a [Strike].
 	Deed cluster.Deed
 	// Heal undoes the fault. It is called once, with a context that outlives the run's. It is nil
-	// if there is nothing to undo.
+	// if there is nothing to undo. If it returns [cluster.ErrImpossible], it is called again later.
 	Heal func(ctx context.Context) error
 	// Over means that the fault was instantaneous, like a flush or a canceled call.
 	Over bool

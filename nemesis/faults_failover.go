@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 )
@@ -188,105 +186,4 @@ func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 		killed.Heal = restart
 	}
 	return killed, nil
-}
-
-// Migrate moves the lock's slot to another primary of a Redis Cluster, as in resharding. The
-// keys move after Pause, and healing completes the migration:
-//
-//	start   n1 owns the slot and redirects requests for missing keys to n2
-//	pause   the lock's key moves: n1 replies ASK
-//	heal    n2 owns the slot: n1 replies MOVED
-type Migrate struct {
-	To    string `yaml:"to"` // the default is the next primary
-	Pause Span   `yaml:"pause"`
-}
-
-// Kind implements [Fault].
-func (Migrate) Kind() string { return "migrate" }
-
-// Needs implements [Fault].
-func (Migrate) Needs() []cluster.Ability { return []cluster.Ability{cluster.CanMigrate} }
-
-// Inject implements [Fault].
-func (f Migrate) Inject(ctx context.Context, s Scene) (Effect, error) {
-	e, err := clusterAs[cluster.Sharded](s)
-	if err != nil {
-		return Effect{}, err
-	}
-	m, err := clusterAs[cluster.Migrator](s)
-	if err != nil {
-		return Effect{}, err
-	}
-	from, _, err := e.Shard(ctx)
-	if err != nil {
-		return Effect{}, err
-	}
-	to, err := f.target(ctx, m, from)
-	if err != nil {
-		return Effect{}, err
-	}
-	if err := m.OpenSlot(ctx, from, to); err != nil {
-		return Effect{}, err
-	}
-	mover := newMover(s, f.Pause, func(ctx context.Context) error { return m.MoveKeys(ctx, from, to) })
-	return Effect{
-		On: []string{from, to}, What: fmt.Sprintf("the lock's slot moves from %s to %s", from, to),
-		Heal: func(ctx context.Context) error {
-			// Move the keys that were written to the old node after the first move.
-			return errors.Join(mover.end(), m.MoveKeys(ctx, from, to), m.CloseSlot(ctx, from, to))
-		},
-	}, nil
-}
-
-// target returns the primary that receives the slot.
-func (f Migrate) target(ctx context.Context, m cluster.Migrator, from string) (string, error) {
-	primaries, err := m.Shards(ctx)
-	if err != nil {
-		return "", err
-	}
-	others := slices.DeleteFunc(slices.Clone(primaries), func(n string) bool { return n == from })
-	switch {
-	case f.To == "" && len(others) > 0:
-		return others[0], nil
-	case slices.Contains(others, f.To):
-		return f.To, nil
-	}
-	return "", fmt.Errorf("the slot is on %s and cannot move to %q: the other primaries are %v", from, f.To, others)
-}
-
-// mover moves keys once, after a delay, unless it is ended first.
-type mover struct {
-	cancel context.CancelFunc
-	done   sync.WaitGroup
-	err    error
-}
-
-func newMover(s Scene, pause Span, move func(context.Context) error) *mover {
-	ctx, cancel := context.WithTimeout(context.Background(), healTimeout)
-	m := &mover{cancel: cancel}
-	after := pause.Of(s.TTL)
-	if after <= 0 {
-		m.err = move(ctx) // before the triggering client continues
-		return m
-	}
-	m.done.Go(func() {
-		timer := time.NewTimer(after)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-			m.err = move(ctx)
-		case <-ctx.Done():
-		}
-	})
-	return m
-}
-
-// end cancels the mover and waits for it. The caller must move any remaining keys.
-func (m *mover) end() error {
-	m.cancel()
-	m.done.Wait()
-	if errors.Is(m.err, context.Canceled) {
-		return nil // the heal moves what is left
-	}
-	return m.err
 }

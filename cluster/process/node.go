@@ -63,6 +63,9 @@ type node struct {
 	fixedPeriods bool
 	own          sync.Map // local addresses (string) of direct's connections
 
+	// deposing is set if the node was asked to replace its primary, and has not yet.
+	deposing atomic.Bool
+
 	serving atomic.Pointer[Server] // nil until it answers, and while killed
 
 	mu           sync.Mutex // serializes the operations on this node

@@ -89,6 +89,7 @@ func (tr *tracer) promoted(ctx context.Context) {
 	tr.mu.Lock()
 	defer tr.unlock()
 	tr.primary = true
+	tr.node.deposing.Store(false)
 	tr.stream.PromotedInCluster(self, known, tr.node.clock.shows())
 }
 

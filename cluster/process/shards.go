@@ -26,7 +26,8 @@ func (w *World) Shard(ctx context.Context) (primary string, replicas []string, e
 
 // Depose makes a replica the primary of its shard while the old primary is running. With [cluster.Force]
 // the other primaries vote for it; with [cluster.Takeover] there is no vote. Depose returns once the
-// replica is the primary.
+// replica is the primary, or after [promotionBound] if other faults keep it from getting the votes.
+// [World.Unattended] reports such a failover.
 func (w *World) Depose(ctx context.Context, replica string, how cluster.Deposition) error {
 	if !w.clustered() {
 		return fmt.Errorf("demote the primary in topology %s: %w", w.cfg.Topology, cluster.ErrUnsupported)
@@ -45,26 +46,24 @@ func (w *World) Depose(ctx context.Context, replica string, how cluster.Depositi
 	return asked.awaitPromotion(ctx)
 }
 
-// manualFailoverBound exceeds the five seconds after which a replica abandons a manual failover.
-const manualFailoverBound = 6 * time.Second
+// promotionBound is the longest wait for a manual failover, which takes milliseconds. The client that has
+// triggered the fault waits too.
+const promotionBound = time.Second
 
-// awaitPromotion waits until a replica that was asked to replace its primary has done so. Other faults
-// may keep it from getting the votes, and must be able to start and heal meanwhile.
+// awaitPromotion waits until a replica that was asked to replace its primary has done so.
 func (n *node) awaitPromotion(ctx context.Context) error {
-	bounded, cancel := context.WithTimeout(ctx, manualFailoverBound)
+	bounded, cancel := context.WithTimeout(ctx, promotionBound)
 	defer cancel()
 	for wait.For(bounded, 5*time.Millisecond) == nil {
-		if !n.w.answering(n.name) {
+		if !n.w.answeringNow(n.name) {
 			continue
 		}
 		if role, _, err := redisadmin.Role(bounded, n.direct); err == nil && role == redisadmin.Master {
 			return nil
 		}
 	}
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	return cluster.Impossible("%s was not elected within %v", n.name, manualFailoverBound)
+	n.deposing.Store(true)
+	return ctx.Err()
 }
 
 // OpenSlot starts migrating the lock's slot. From then on, the source node answers requests for keys

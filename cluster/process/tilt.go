@@ -2,6 +2,7 @@ package process
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -25,9 +26,15 @@ func (u *missedFailover) set(why string) {
 	u.why = why
 }
 
-// Unattended returns the reason why the sentinels did not replace a primary that they found down, or ""
-// if no failover was missed. Such a run is no evidence about the lock.
+// Unattended returns the reason why the sentinels did not replace a primary that they found down, or
+// names a replica that was not promoted on request. It is "" if no failover was missed. Such a run is no
+// evidence about the lock.
 func (w *World) Unattended() string {
+	for _, name := range w.nodeNames {
+		if w.nodes[name].deposing.Load() {
+			return fmt.Sprintf("failover (%s was not promoted)", name)
+		}
+	}
 	w.tilted.mu.Lock()
 	defer w.tilted.mu.Unlock()
 	return w.tilted.why

@@ -155,11 +155,18 @@ func (m Migration) Move(ctx context.Context) error {
 	for {
 		const batch, timeoutMillis = 100, 10_000
 		keys, err := m.Conn(m.From).Do(ctx, "CLUSTER", "GETKEYSINSLOT", m.Slot, batch).Slice()
+		migrate := func(options ...any) error {
+			args := slices.Concat([]any{"MIGRATE", host, port, "", 0, timeoutMillis}, options, []any{"KEYS"}, keys)
+			return m.Conn(m.From).Do(ctx, args...).Err()
+		}
 		if err == nil && len(keys) > 0 { // the reply NOKEY means that they have expired
-			err = m.Conn(m.From).Do(ctx, append([]any{"MIGRATE", host, port, "", 0, timeoutMillis, "KEYS"}, keys...)...).Err()
+			err = migrate()
+		}
+		if err != nil && strings.Contains(err.Error(), "BUSYKEY") {
+			err = migrate("REPLACE") // the source's successor has written keys that had already moved
 		}
 		if err != nil {
-			return fmt.Errorf("node %s: move the keys of slot %d to %s: %w", m.From, m.Slot, m.To, err)
+			return Refused(fmt.Errorf("node %s: move the keys of slot %d to %s: %w", m.From, m.Slot, m.To, err))
 		}
 		if len(keys) == 0 {
 			return nil
