@@ -65,6 +65,8 @@ type node struct {
 
 	// deposing is set if the node was asked to replace its primary, and has not yet.
 	deposing atomic.Bool
+	// promotedAt is the time of a promotion that the sentinels have not announced yet, or 0.
+	promotedAt atomic.Int64
 
 	serving atomic.Pointer[Server] // nil until it answers, and while killed
 

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -54,38 +55,41 @@ func (tr *tracer) roleNow() string {
 // confirmEvery is the interval at which confirm polls the sentinels.
 const confirmEvery = 10 * time.Millisecond
 
-// confirm waits until a sentinel reports a node as the primary, and then calls [Config.OnPromoted] with
-// the time of its promotion. A promotion that the sentinels abandon without announcing it does not
-// count, because no client is ever directed to that node.
+// confirm polls the sentinels after a node was promoted at the given time, until they announce it. A
+// promotion that they abandon does not count, because no client is ever directed to that node.
 func (w *World) confirm(name string, at int64) {
-	for {
-		if err := wait.For(w.trace.ctx, confirmEvery); err != nil || w.trace.tracers[name].roleNow() != redisadmin.Master {
+	promotedAt := &w.nodes[name].promotedAt
+	promotedAt.Store(at)
+	defer promotedAt.CompareAndSwap(at, 0)
+	for promotedAt.Load() == at && w.PrimaryNode() != name && w.trace.tracers[name].roleNow() == redisadmin.Master {
+		if wait.For(w.trace.ctx, confirmEvery) != nil {
 			return
 		}
-		for _, s := range w.witnessNames {
-			ctx, cancel := context.WithTimeout(w.trace.ctx, waitBound)
-			found, err := w.askSentinelIfUp(ctx, s)
-			cancel()
-			if err != nil || found != name {
-				continue
-			}
-			w.linkMu.Lock()
-			old := w.primary
-			w.primary = name
-			w.linkMu.Unlock()
-			if old != name {
-				w.tilted.set("") // the failover happened after all
-				w.cfg.OnPromoted(old, name, at, Monotonic())
-			}
-			return
-		}
+		w.followSentinels(w.trace.ctx)
 	}
 }
 
-// askSentinelIfUp asks a sentinel for the primary, unless it is down or stalled.
-func (w *World) askSentinelIfUp(ctx context.Context, name string) (string, error) {
-	if !w.answeringNow(name) {
-		return "", errDown
+// followSentinels adopts the primary of the latest election that a sentinel reports, and calls
+// [Config.OnPromoted] if it has changed.
+func (w *World) followSentinels(ctx context.Context) {
+	for _, sentinel := range w.witnessNames {
+		if !w.answeringNow(sentinel) {
+			continue
+		}
+		name, epoch, err := w.admin().Announced(ctx, sentinel)
+		if err != nil {
+			continue // it was killed or stalled just now
+		}
+		w.linkMu.Lock()
+		old, isNews := w.primary, epoch > w.epoch
+		if isNews {
+			w.primary, w.epoch = name, epoch
+		}
+		w.linkMu.Unlock()
+		if isNews && old != name {
+			w.tilted.set("") // the failover happened after all
+			now := Monotonic()
+			w.cfg.OnPromoted(old, name, cmp.Or(w.nodes[name].promotedAt.Swap(0), now), now)
+		}
 	}
-	return w.admin().Primary(ctx, name)
 }

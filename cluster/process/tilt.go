@@ -40,12 +40,13 @@ func (w *World) Unattended() string {
 	return w.tilted.why
 }
 
-// watchSentinels polls for missed failovers until the world is closed.
+// watchSentinels polls for missed failovers, and for those that the trace has not seen, until the world is closed.
 func (w *World) watchSentinels() {
 	for wait.For(w.ctx, tiltEvery) == nil {
 		d := w.admin()
 		d.Up = w.answeringNow
 		ctx, cancel := context.WithTimeout(w.ctx, time.Second)
+		w.followSentinels(ctx)
 		if why := d.MissedFailover(ctx); why != "" {
 			w.tilted.set(why)
 		}

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -158,8 +159,10 @@ func (r *Run) record(ev history.Event) { r.Recorder.Record(ev) }
 
 // runFinalPhase waits for the nodes to recover from the healed faults, then runs the liveness phase.
 func (r *Run) runFinalPhase(ctx context.Context) (ended bool, err error) {
-	if err := r.stage.Whole(ctx); err != nil {
-		return false, err
+	if !r.leavesFailoverOpen() {
+		if err := r.stage.Whole(ctx); err != nil {
+			return false, err
+		}
 	}
 	if r.stage.Sleep(0) {
 		return true, nil
@@ -171,6 +174,15 @@ func (r *Run) runFinalPhase(ctx context.Context) (ended bool, err error) {
 		ended = r.awaitGrants(recoveryTTLs * r.TTL)
 	}
 	return ended, nil
+}
+
+// leavesFailoverOpen reports whether the plan has a failover that is never healed, so that its old primary
+// may never rejoin. That is one without a duration, except with Sentinel.
+func (r *Run) leavesFailoverOpen() bool {
+	return r.Topology != cluster.Sentinel && slices.ContainsFunc(r.Plan(), func(s nemesis.Step) bool {
+		_, isFailover := s.Fault.(nemesis.Failover)
+		return isFailover && s.For.IsZero()
+	})
 }
 
 // awaitGrants waits until every client has been granted the lock, for at most limit.

@@ -103,7 +103,8 @@ func (s *stage) build(ctx context.Context, m *member) bool {
 		var err error
 		protect(func() {
 			m.Locks, err = play.BuildLocks(c.Lock, w, "", impl.Env{
-				Client: m.Name, Context: cluster.WithHost(ctx, s.host(m.Name)), Nodes: s.Endpoints(m.Name), TTL: w.LockTTL.Of(c.TTL),
+				Client: m.Name, Context: cluster.WithHost(ctx, s.host(m.Name)), TTL: w.LockTTL.Of(c.TTL),
+				Nodes:   deferSentinelReconnects(s.Endpoints(m.Name)),
 				Retries: impl.Retries(w.LockRetries), Token: w.TokenOf(m.Index), Clock: s.WallClock(m.Name),
 			})
 		}, func(abort error) { s.fail(m, abort) })

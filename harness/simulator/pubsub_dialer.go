@@ -5,6 +5,9 @@ import (
 	"net"
 	"regexp"
 	"runtime/debug"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/impl"
 )
 
 // A PubSub holds its mutex while it dials and shakes hands. Its health check or its Close then
@@ -30,6 +33,9 @@ const (
 	// context.AfterFunc closes it. To the lock, a failed dial is then a connection that
 	// breaks just after its handshake.
 	deferEverything
+	// deferSentinel is for go-redis's own subscription to a sentinel. It defers the same dials as
+	// deferReconnects, but go-redis closes that PubSub while its health check is running.
+	deferSentinel
 )
 
 // Calls in a goroutine's stack.
@@ -56,11 +62,32 @@ func deferringDialer(dial dialFunc, d deferral) dialFunc {
 		case deferred && ctx.Err() == nil:
 			later := func(ctx context.Context) (net.Conn, error) { return dial(ctx, network, addr) }
 			c := newDeferredConn(ctx, addr, later)
-			c.closesAtOnce = d == deferEverything
+			c.closesAtOnce = d != deferReconnects
 			return c, nil
 		case deferred && d == deferEverything: // even a simulated dial that fails takes time
 			return nil, &net.OpError{Op: "dial", Net: network, Addr: address(addr), Err: ctx.Err()}
 		}
 		return dial(ctx, network, addr)
 	}
+}
+
+// deferSentinelReconnects makes the failover clients of these nodes reconnect to a sentinel in the background.
+func deferSentinelReconnects(nodes []impl.Node) []impl.Node {
+	for _, node := range nodes {
+		d := node.Discovery
+		if d == nil || d.MasterName == "" {
+			continue
+		}
+		direct := d.Dial
+		deferring := deferringDialer(func(ctx context.Context, _, addr string) (net.Conn, error) {
+			return direct(ctx, addr)
+		}, deferSentinel)
+		d.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
+			if !slices.Contains(d.Addrs, addr) {
+				return direct(ctx, addr)
+			}
+			return deferring(ctx, "tcp", addr)
+		}
+	}
+	return nodes
 }

@@ -9,15 +9,16 @@ import (
 )
 
 // Recovered returns an error unless the servers of a topology are whole again after their faults have
-// healed. A failover without a duration is never healed: it leaves a node down, or a second primary,
-// and there is no point in waiting for that node.
+// healed.
 func (d Deployment) Recovered(ctx context.Context, t cluster.Topology, primary string) error {
 	if t == cluster.Sentinel {
 		return d.Converged(ctx, primary)
 	}
-	hasReplicas := t == cluster.Replicated || t == cluster.RedisCluster
-	if !hasReplicas || slices.ContainsFunc(d.Nodes, func(name string) bool { return !d.Up(name) }) {
+	if t != cluster.Replicated && t != cluster.RedisCluster {
 		return nil
+	}
+	if slices.ContainsFunc(d.Nodes, func(name string) bool { return !d.Up(name) }) {
+		return nil // a custom fault need not restart what it has killed
 	}
 	for _, name := range d.Nodes {
 		if t == cluster.RedisCluster {

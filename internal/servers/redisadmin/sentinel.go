@@ -31,6 +31,22 @@ func (d Deployment) Primary(ctx context.Context, sentinel string) (string, error
 	return "", fmt.Errorf("sentinel %s: no node has the address %s", sentinel, strings.Join(addr, ":"))
 }
 
+// Announced returns the node that a sentinel reports as the primary, and the epoch of its election. Sentinels
+// that were cut off from each other may report different nodes, of which the one with the higher epoch prevails.
+func (d Deployment) Announced(ctx context.Context, sentinel string) (primary string, epoch int, err error) {
+	// The epoch comes first: a sentinel changes both at once, and a new epoch must not get the old primary.
+	reply, err := d.Conn(sentinel).Do(ctx, "SENTINEL", "MASTER", cluster.MasterName).Result()
+	if err != nil {
+		return "", 0, fmt.Errorf("sentinel %s: %w", sentinel, err)
+	}
+	fields, _ := reply.(map[any]any)
+	if epoch, err = strconv.Atoi(fmt.Sprint(fields["config-epoch"])); err != nil {
+		return "", 0, fmt.Errorf("sentinel %s: its epoch: %w", sentinel, err)
+	}
+	primary, err = d.Primary(ctx, sentinel)
+	return primary, epoch, err
+}
+
 // Converged returns an error unless every sentinel sees all servers and reports the given
 // primary, and all other nodes are in sync with it.
 func (d Deployment) Converged(ctx context.Context, primary string) error {

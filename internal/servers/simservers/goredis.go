@@ -1,10 +1,12 @@
 package simservers
 
 import (
+	"bytes"
 	"context"
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -21,14 +23,18 @@ func failoverClient(d *impl.Discovery, o *redis.Options) *redis.Client {
 	client := redisclient.Failover(&impl.Discovery{
 		MasterName: d.MasterName, Addrs: d.Addrs,
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+			if !slices.Contains(d.Addrs, addr) {
+				turn.endLookup()
+				return d.Dial(ctx, addr)
+			}
 			c, err := d.Dial(ctx, addr)
-			if err != nil || !slices.Contains(d.Addrs, addr) {
-				return c, err
+			if err != nil {
+				return nil, err
 			}
 			return turn.take(ctx, addr, c)
 		},
 	}, o)
-	client.AddHook(serialDials{busy: make(chan struct{}, 1)})
+	client.AddHook(serialDials{busy: make(chan struct{}, 1), turn: turn})
 	return client
 }
 
@@ -45,6 +51,7 @@ func (noHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessP
 type serialDials struct {
 	noHook
 	busy chan struct{}
+	turn *sentinelTurn
 }
 
 func (h serialDials) DialHook(next redis.DialHook) redis.DialHook {
@@ -52,6 +59,8 @@ func (h serialDials) DialHook(next redis.DialHook) redis.DialHook {
 		select {
 		case h.busy <- struct{}{}:
 			defer func() { <-h.busy }()
+			h.turn.beginLookup()
+			defer h.turn.endLookup()
 			return next(ctx, network, addr)
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -66,6 +75,50 @@ type sentinelTurn struct {
 	addr    string
 	open    int // connections to addr
 	changed chan struct{}
+	// lookup is not nil while the client asks for the primary, and is closed afterwards.
+	lookup chan struct{}
+	// chosen keeps the turn with addr until the lookup ends, even if a fault breaks its connections.
+	chosen bool
+}
+
+func (t *sentinelTurn) beginLookup() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lookup = make(chan struct{})
+}
+
+func (t *sentinelTurn) endLookup() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.lookup != nil {
+		close(t.lookup)
+	}
+	wasChosen := t.chosen
+	t.lookup, t.chosen = nil, false
+	if wasChosen {
+		t.passOn()
+	}
+}
+
+// awaitLookup waits until the client is not asking for the primary.
+func (t *sentinelTurn) awaitLookup() {
+	for {
+		t.mu.Lock()
+		lookup := t.lookup
+		t.mu.Unlock()
+		if lookup == nil {
+			return
+		}
+		<-lookup
+		time.Sleep(time.Microsecond) // the dial that has asked continues first
+	}
+}
+
+// choose notes that go-redis has settled on the sentinel whose turn it is.
+func (t *sentinelTurn) choose() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.chosen = t.lookup != nil
 }
 
 // take returns c once no other sentinel has a connection.
@@ -73,11 +126,11 @@ func (t *sentinelTurn) take(ctx context.Context, addr string, c net.Conn) (net.C
 	for {
 		t.mu.Lock()
 		changed := t.changed
-		if t.open == 0 || t.addr == addr {
+		if t.open == 0 && !t.chosen || t.addr == addr {
 			t.addr = addr
 			t.open++
 			t.mu.Unlock()
-			return &sentinelConn{Conn: c, release: sync.OnceFunc(t.release)}, nil
+			return &sentinelConn{Conn: c, turn: t, release: sync.OnceFunc(t.release)}, nil
 		}
 		t.mu.Unlock()
 		select {
@@ -94,7 +147,12 @@ func (t *sentinelTurn) release() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.open--
-	if t.open == 0 {
+	t.passOn()
+}
+
+// passOn wakes the waiters if the turn is free. The caller holds t.mu.
+func (t *sentinelTurn) passOn() {
+	if t.open == 0 && !t.chosen {
 		close(t.changed)
 		t.changed = make(chan struct{})
 	}
@@ -102,7 +160,28 @@ func (t *sentinelTurn) release() {
 
 type sentinelConn struct {
 	net.Conn
-	release func()
+	turn       *sentinelTurn
+	release    func()
+	subscribed atomic.Bool
+}
+
+func (c *sentinelConn) Write(b []byte) (int, error) {
+	switch {
+	case bytes.Contains(b, []byte("\r\nsentinels\r\n")): // the first request inside the Once
+		c.turn.choose()
+	case bytes.Contains(b, []byte("\r\nsubscribe\r\n")):
+		c.subscribed.Store(true)
+	}
+	return c.Conn.Write(b)
+}
+
+// Read holds back the announcement of a new primary during a lookup, whose mutex its receiver needs.
+func (c *sentinelConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if c.subscribed.Load() && bytes.Contains(b[:n], []byte("\r\nmessage\r\n")) {
+		c.turn.awaitLookup()
+	}
+	return n, err
 }
 
 func (c *sentinelConn) Close() error {

@@ -35,6 +35,7 @@ type node struct {
 	stale           bool
 	replica, synced bool
 	deposing        bool              // it was asked to replace its primary, and has not yet
+	promotedAt      time.Time         // of a promotion that the sentinels have not announced yet
 	astray          bool              // it has yet to be directed to the current primary
 	senders         map[string]string // clients by their addresses
 	current         *execution
@@ -212,6 +213,7 @@ func (n *node) observeRole() {
 	case wasReplica && !n.replica:
 		n.world.reportPromotion(n)
 	case !wasReplica && n.replica && n.world.cfg.Topology == cluster.Sentinel:
+		n.promotedAt = time.Time{}
 		n.stream.Demoted(n.wall())
 	}
 }
@@ -219,7 +221,7 @@ func (n *node) observeRole() {
 func (w *World) reportPromotion(n *node) {
 	n.deposing = false
 	if w.cfg.Topology != cluster.RedisCluster {
-		w.promoted, w.promotedAt = n, time.Now()
+		n.promotedAt = time.Now()
 		n.stream.ReportAll(history.Promoted, n.wall())
 		return
 	}
@@ -235,15 +237,13 @@ func (w *World) reportPromotion(n *node) {
 // observeSentinel notices when a sentinel announces a promotion. One that is never announced does
 // not count: no client is led to that node.
 func (w *World) observeSentinel(s *node) {
-	n := w.promoted
-	if n == nil || n.replica {
+	name, epoch, err := w.admin.Announced(context.Background(), s.name)
+	if err != nil || epoch <= w.epoch {
 		return
 	}
-	if name, _ := w.admin.Primary(context.Background(), s.name); name != n.name {
-		return
-	}
-	old, at := w.primary, w.promotedAt
-	w.primary, w.promoted = n, nil
+	old, n := w.primary, w.nodes[w.net.server(name).index]
+	at := cmp.Or(n.promotedAt, time.Now())
+	w.primary, w.epoch, n.promotedAt = n, epoch, time.Time{}
 	if old == n {
 		return
 	}

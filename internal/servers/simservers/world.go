@@ -42,9 +42,8 @@ type World struct {
 	traced  []*node // those that have keys
 	trace   trace
 	primary *node
-	// promoted is a node that the sentinels have promoted and not yet announced.
-	promoted   *node
-	promotedAt time.Time
+	// epoch is that of the election of the primary by the sentinels.
+	epoch int
 	// tilted is set once a sentinel may be in TILT mode, and missed describes a failover that it has prevented.
 	tilted bool
 	missed string
