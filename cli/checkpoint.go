@@ -41,11 +41,16 @@ type checkpoint struct {
 	release func()
 }
 
-// resume opens the checkpoint for the jobs. It returns nil if runs are not stored, or if there
-// are so few that running them is faster than looking them up.
+func isRandomJob(j store.Job) bool { return j.TimeLimit > 0 }
+
+// resume opens the checkpoint for the jobs. It returns nil if runs are not stored, or if they are
+// so few and short that running them is faster than looking them up.
 func resume(keep runs.Keep, jobs []store.Job) (*checkpoint, error) {
-	foreign := func(j store.Job) bool { return adapter.IsFile(j.Lock) } // the adapter may have changed
-	if keep.Root == "" || len(jobs) <= maxOverview || slices.ContainsFunc(jobs, foreign) {
+	// The library behind an adapter may have changed. Only a long run is worth that risk.
+	isForeign := func(j store.Job) bool { return adapter.IsFile(j.Lock) }
+	isLong := len(jobs) > 1 && isRandomJob(jobs[0])
+	isShortOrForeign := len(jobs) <= maxOverview || slices.ContainsFunc(jobs, isForeign)
+	if keep.Root == "" || !isLong && isShortOrForeign {
 		return nil, nil //nolint:nilnil // a nil checkpoint is valid
 	}
 	name, err := checkpointName(jobs)
@@ -69,7 +74,7 @@ func resume(keep runs.Keep, jobs []store.Job) (*checkpoint, error) {
 	return u, nil
 }
 
-// checkpointName returns a hash of the jobs, their scenario files and this executable.
+// checkpointName returns a hash of the jobs, their scenario files, their adapters and this executable.
 func checkpointName(jobs []store.Job) (string, error) {
 	sum, read := sha256.New(), map[string]bool{}
 	for _, j := range jobs {
@@ -86,6 +91,12 @@ func checkpointName(jobs []store.Job) (string, error) {
 			}
 			sum.Write(text)
 		}
+		if adapter.IsFile(j.Lock) && !read[j.Lock] {
+			read[j.Lock] = true
+			if err := hashAdapter(sum, j.Lock); err != nil {
+				return "", err
+			}
+		}
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -101,6 +112,18 @@ func checkpointName(jobs []store.Job) (string, error) {
 		return "", err
 	}
 	return fmt.Sprintf("%x", sum.Sum(program.Sum(nil)))[:24], nil
+}
+
+// hashAdapter adds the sizes and times of a lock file, and of the source files beside it, to a hash.
+func hashAdapter(sum io.Writer, lockFile string) error {
+	entries, err := os.ReadDir(filepath.Dir(lockFile))
+	for _, e := range entries {
+		isOutput := slices.Contains([]string{".json", ".xml", ".log", ".txt", ".out", ".md"}, filepath.Ext(e.Name()))
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && !isOutput {
+			fmt.Fprintln(sum, e.Name(), info.Size(), info.ModTime().UnixNano())
+		}
+	}
+	return err
 }
 
 // read loads the completed runs whose history is unchanged and whose HTML report, if wanted,
@@ -121,7 +144,8 @@ func (u *checkpoint) read(pages runs.Pages) error {
 		if err := json.Unmarshal(line, &r); err != nil {
 			return fmt.Errorf("%s: %w\nTry: delete it to start over", path, err)
 		}
-		if unchanged(r) && (!pages.Want(r) || isFile(r.Report)) {
+		wasDeleted := r.History == "" && r.HistorySHA256 != "" // it showed nothing new
+		if (wasDeleted || unchanged(r)) && (!pages.Want(r) || isFile(r.Report)) {
 			u.done[r.Repeat] = r
 		}
 	}
@@ -153,6 +177,25 @@ func (u *checkpoint) remaining(jobs []store.Job) []store.Job {
 		_, done := u.done[runs.Repeat(j)]
 		return done
 	})
+}
+
+// announce prints how many of the jobs have completed, if any.
+func (u *checkpoint) announce(io streams, jobs []store.Job) {
+	if done := len(jobs) - len(u.remaining(jobs)); done > 0 {
+		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done (delete %s to start over)\n",
+			done, len(jobs), u.dir)
+	}
+}
+
+// result returns the run of a job that has completed, or nil.
+func (u *checkpoint) result(j store.Job) *reports.Run {
+	if u == nil || !isRandomJob(j) {
+		return nil
+	}
+	if r, ok := u.done[runs.Repeat(j)]; ok {
+		return &r
+	}
+	return nil
 }
 
 // add records a completed run. Failed and interrupted runs are omitted, so they are run again.

@@ -20,8 +20,6 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
-	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
-	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -349,35 +347,14 @@ func runGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate) error {
 	return f.runner.publish(io, f.resultOutputs, result)
 }
 
-// executeGate runs the jobs with a progress display.
+// executeGate runs the jobs, and adapts their replay commands to the way in which holdfast was called.
 func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, jobs []gate.Job, id reports.GateSuite) *reports.Gate {
-	var list []store.Job
-	searched, adapters := len(g.Saved.First), map[string]bool{}
-	for _, j := range gate.ByRounds(jobs) {
+	adapters := map[string]bool{}
+	for _, j := range jobs {
 		adapters[infile.BaseName(j.Lock)] = infile.IsYAML(j.Lock)
-		if !j.Search {
-			list = append(list, j.Job)
-		} else if g.Suite.Quick {
-			searched += 2 * auto.QuickRuns // with its directed plans
-		} else if !g.Saved.Only {
-			searched += auto.SearchRuns
-		}
 	}
-	bar := newProgress(io.err, list, f.quiet)
-	bar.addEstimate(searched)
-	bar.label("finding", "findings")
-	g.Searched = bar.progress.step
-	announced := 0
-	if !f.quiet {
-		g.Found = func(d judge.Defect) {
-			announced++
-			bar.addFinding(foundLine(d.Lock, d.Severity, d.Title, d.Violation))
-		}
-	}
-	g.Runner = runs.Runner{Kit: io.deps.kit, Keep: runs.Keep{Root: f.out, Pages: runs.PagesFailed}, Child: io.deps.child, Apart: io.deps.sessionChild, Done: bar.finish}
-	result := g.Play(ctx, jobs, id)
-	bar.end()
-	noteMerged(io.err, announced, result.Defects)
+	g.Runner.Keep = runs.Keep{Root: f.out, Pages: runs.PagesFailed}
+	result := playGate(ctx, io, g, jobs, id, f.quiet)
 	if paths := importPaths(); paths != "" || f.runner.used() {
 		for i := range result.Cases {
 			c := &result.Cases[i]

@@ -62,10 +62,15 @@ func (o *gateOutputs) flags(cmd *cobra.Command) {
 	f.Lookup("summary").DefValue = "" // keeps the help independent of the environment
 	f.BoolVar(&o.annotations, "annotations", os.Getenv(onGitHub) == "true", "print GitHub Actions annotations to stderr (default: only if "+onGitHub+"=true)")
 	f.Lookup("annotations").DefValue = "false"
-	f.StringVar(&o.runID, "run-id", ciRun(), "identifier shared by all shards of one gate run and unique to that run (default: the CI system's run ID, if available)")
-	f.Lookup("run-id").DefValue = ""
+	runIDFlag(cmd, &o.runID)
 	annotateFlags(cmd, resultFile, "output", "junit", "code-quality", "summary")
 	complete(cmd, "format", gateFormats)
+}
+
+func runIDFlag(cmd *cobra.Command, id *string) {
+	cmd.Flags().StringVar(id, "run-id", ciRun(),
+		"identifier shared by all shards of one gate run and unique to that run (default: the CI system's run ID, if available)")
+	cmd.Flags().Lookup("run-id").DefValue = ""
 }
 
 // outputFile is an output flag and its path.

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -378,6 +379,16 @@ func (p *runProgress) current() string {
 	}
 	j := p.jobs[p.first]
 	return reports.Printable(fmt.Sprintf("%s / %s on %s", j.Scenario, infile.BaseName(j.Lock), j.World))
+}
+
+// beginShrinking counts each cause that is about to be shrunk as one more run.
+func (p *runProgress) beginShrinking(causes int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.total += causes
+	if causes > 0 {
+		p.currentRun = func() string { return "shrinking " + text.Count(causes, "cause") }
+	}
 }
 
 // label sets the singular and plural name of what is counted as found.

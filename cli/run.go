@@ -24,6 +24,7 @@ import (
 
 func newRun(io streams) *cobra.Command {
 	var sel selection
+	var random randomFlags
 	cmd := &cobra.Command{
 		Use:   "run SCENARIO...",
 		Short: "Show what one scenario does to a lock",
@@ -34,9 +35,17 @@ is a built-in name (see holdfast list) or the path of a YAML file.
 Each run is stored under runs/<scenario>/<lock>/<world>-<seed>/ with a report.html,
 and can be checked again (holdfast check) or rerun (holdfast replay). With more
 than 100 runs, only those with an unexpected result get a report.html; holdfast
-report writes one for any other run.`,
+report writes one for any other run.
+
+The scenario random-faults injects partitions, failovers, clock jumps, pauses, kills
+and slow links at random, all at once, until --time-limit. It prints a table of the
+violations by cause, and shrinks each cause to a small scenario. Only a bug fails it,
+unless --fail-on names another severity. It keeps only the runs that show something,
+and resumes if it was interrupted.`,
 		Example: `  holdfast run kleppmann-gc-pause
   holdfast run kleppmann-gc-pause --lock redlock,reference --format json
+  holdfast run random-faults
+  holdfast run random-faults --lock redlock --nemesis partition,clock,pause --time-limit 24h
   holdfast run calm --lock all --seeds 20
   holdfast run kleppmann-clock-jump --on process
   holdfast run node-disconnected --on container --image redis:7.4
@@ -55,10 +64,19 @@ report writes one for any other run.`,
 			if err := sel.rejectEmpty(cmd); err != nil {
 				return err
 			}
-			return run(cmd.Context(), io, sel, unique(args))
+			names := unique(args)
+			isRandom, err := areRandom(cmd, io.deps, names)
+			switch {
+			case err != nil:
+				return err
+			case isRandom:
+				return runRandom(cmd, io, sel, &random, names)
+			}
+			return run(cmd.Context(), io, sel, names)
 		},
 	}
 	sel.flags(cmd, io.deps)
+	random.add(cmd)
 	sel.verboseFlag(cmd)
 	cmd.Flags().BoolVar(&sel.auto, "auto", false, "replay a run of gate --suite auto: fit the scenario to the lock and ignore its expectations, so that a finding of any severity exits with 10")
 	return cmd
@@ -187,9 +205,7 @@ func runJobs(ctx context.Context, io streams, sel selection, jobs []store.Job) (
 	}
 	defer func() { err = errors.Join(err, saved.end(ctx.Err() == nil)) }()
 	left := saved.remaining(jobs)
-	if done := len(jobs) - len(left); done > 0 {
-		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done (delete %s to start over)\n", done, len(jobs), saved.dir)
-	}
+	saved.announce(io, jobs)
 	bar := newProgress(io.err, left, sel.quiet)
 	defer bar.end()
 	results := runs.Runner{

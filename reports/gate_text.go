@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/soak"
 	"github.com/holdfast-io/holdfast/internal/text"
 )
 
@@ -21,6 +22,20 @@ const (
 // then what was not tested.
 func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 	p := newPage(opt)
+	random := soak.Summarize(g.report())
+	if g.Mode == judge.ModeRandom && random != nil {
+		p.randomResult(g, random)
+	} else {
+		p.suiteResult(g, opt)
+		p.randomPartOfSuite(random)
+	}
+	for i, l := range p.lines {
+		p.lines[i] = inert(l)
+	}
+	return p.flush(w)
+}
+
+func (p *page) suiteResult(g *Gate, opt TextOptions) {
 	p.gateHeadline(g)
 	for _, d := range g.Suspicions[:min(len(g.Suspicions), maxListed)] {
 		p.add("")
@@ -57,18 +72,18 @@ func (g *Gate) Text(w io.Writer, opt TextOptions) error {
 		p.add("")
 	}
 	p.gateFooter(g)
-	for i, l := range p.lines {
-		p.lines[i] = inert(l)
-	}
-	return p.flush(w)
 }
 
-func (p *page) gateHeadline(g *Gate) {
+func (p *page) paintedResult(g *Gate) string {
 	color := map[int]string{ExitExpected: green, ExitViolation: red}[g.ExitCode]
 	if color == "" {
 		color = yellow
 	}
-	result, counts := p.paint(bold+";"+color, g.result()), g.defectCounts()
+	return p.paint(bold+";"+color, g.result())
+}
+
+func (p *page) gateHeadline(g *Gate) {
+	result, counts := p.paintedResult(g), g.defectCounts()
 	if g.Mode == judge.ModeGate && g.ExitCode == ExitExpected && len(g.Defects) == 0 { // its scenarios may expect bugs
 		counts = "nothing unexpected"
 	}

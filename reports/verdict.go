@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/soak"
 )
 
 // Schema names the JSON format of a [Document].
@@ -17,6 +18,8 @@ const Schema = "holdfast/verdict/v1"
 type Document struct {
 	Schema string `json:"schema"`
 	Runs   []Run  `json:"runs"`
+	// Random summarizes the runs if they had a random nemesis.
+	Random *soak.Report `json:"random,omitempty"`
 }
 
 type (

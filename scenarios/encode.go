@@ -65,6 +65,19 @@ func Encode(s *Scenario) ([]byte, error) {
 	return out, nil
 }
 
+// Validate returns an error if a generated scenario could not be loaded from a file, for example
+// because a fault names a client that it does not have.
+func (s *Scenario) Validate() error {
+	text, err := Encode(s)
+	if err == nil {
+		_, err = Parse(s.Name, text)
+	}
+	if err != nil {
+		return fmt.Errorf("invalid plan: %w", err)
+	}
+	return nil
+}
+
 // encoder turns values into what the YAML library writes, in the order of
 // their fields.
 type encoder struct{ err error }

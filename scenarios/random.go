@@ -19,8 +19,19 @@ type Random struct {
 	TimeLimit nemesis.Span `yaml:"time-limit"`
 }
 
-// MostTimeLimit is the longest total time of a random nemesis.
-const MostTimeLimit = 30 * 24 * time.Hour
+// The values that [IsNemesisInterval] and [IsTimeLimit] accept, for error messages.
+const (
+	NemesisIntervalRange = "must be above 0 and at most 1000ttl or 24h, such as 2ttl or 20s"
+	TimeLimitRange       = "must be a time from 1s to 720h, such as 10m"
+)
+
+// IsNemesisInterval reports whether s is a valid interval for a random nemesis.
+func IsNemesisInterval(s nemesis.Span) bool {
+	return !negative(s) && !s.IsZero() && s.TTLs <= MostTTLs && s.Fixed <= MostFixed
+}
+
+// IsTimeLimit reports whether d is a valid total time for a random nemesis.
+func IsTimeLimit(d time.Duration) bool { return time.Second <= d && d <= 720*time.Hour }
 
 func (d *decoder) checkRandom(f *document) {
 	const at = "/random"
@@ -34,12 +45,11 @@ func (d *decoder) checkRandom(f *document) {
 	for i, name := range r.Nemesis {
 		d.word(fmt.Sprintf("%s/nemesis/%d", at, i), name, family.Words())
 	}
-	if d.has(at + "/nemesis-interval") {
-		d.positive(at+"/nemesis-interval", r.Interval)
+	if d.has(at+"/nemesis-interval") && !IsNemesisInterval(r.Interval) {
+		d.fail(at+"/nemesis-interval", "%v is out of range: %s", r.Interval, NemesisIntervalRange)
 	}
-	if limit := r.TimeLimit; d.has(at+"/time-limit") && (limit.Fixed < time.Second || limit.Fixed > MostTimeLimit) {
-		d.fail(at+"/time-limit", "%v is not a valid time limit: use a value from 1s to %.0fh, such as 10m",
-			limit, MostTimeLimit.Hours())
+	if d.has(at+"/time-limit") && !IsTimeLimit(r.TimeLimit.Fixed) {
+		d.fail(at+"/time-limit", "%v is out of range: %s", r.TimeLimit, TimeLimitRange)
 	}
 	if len(f.Expect) > 0 {
 		d.fail("/expect", "a scenario with random faults has no expected result: remove expect, and use --fail-on or a baseline")

@@ -151,14 +151,8 @@ func Begin(dir string, j Job) (release func(), err error) {
 			release()
 		}
 	}()
-	former := []string{HistoryFile, VerdictFile, ReportFile}
-	for i := range maxShownFiles {
-		former = append(former, shownName(i))
-	}
-	for _, old := range former {
-		if err := os.Remove(filepath.Join(dir, old)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("remove the previous run: %w", err)
-		}
+	if err := removeResults(dir); err != nil {
+		return nil, fmt.Errorf("remove the previous run: %w", err)
 	}
 	for _, name := range []string{RunFile, HistoryFile, VerdictFile, ReportFile} { // remove temporary files of killed runs
 		temps, err := outfile.Unfinished(dir, name)
@@ -171,6 +165,31 @@ func Begin(dir string, j Job) (release func(), err error) {
 	}
 	j.Servers = secret.Hide(j.Servers)
 	return release, writeJSON(filepath.Join(dir, RunFile), j)
+}
+
+// removeResults removes the files that a run writes after its configuration.
+func removeResults(dir string) error {
+	names := []string{HistoryFile, VerdictFile, ReportFile}
+	for i := range maxShownFiles {
+		names = append(names, shownName(i))
+	}
+	for _, name := range names {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// Remove deletes a stored run, unless another run is writing there. Its directory stays if it has other files.
+func Remove(dir string) error {
+	release, err := Claim(dir)
+	if err != nil {
+		return err
+	}
+	err = errors.Join(removeResults(dir), os.Remove(filepath.Join(dir, RunFile)))
+	release()
+	return errors.Join(err, os.Remove(dir))
 }
 
 // SaveHistory writes the history.

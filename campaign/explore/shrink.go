@@ -2,7 +2,6 @@ package explore
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"slices"
 
@@ -142,7 +141,7 @@ func (s shrinker) shorten() {
 // try runs a plan, and makes it the group's if it is valid and shows the same finding.
 func (s shrinker) try(p plan) bool {
 	g := s.group
-	if g.Shrunk.Runs >= maxShrinkRuns || s.expired(s.ctx) || validate(p.scenario) != nil {
+	if g.Shrunk.Runs >= maxShrinkRuns || s.expired(s.ctx) || p.scenario.Validate() != nil {
 		return false
 	}
 	j, err := s.fastJob(p)
@@ -167,19 +166,6 @@ func (s shrinker) try(p plan) bool {
 	g.best, g.run = p, res.Run
 	g.Faults, g.Plan, g.Summary, g.Stack = len(p.faults), p.describe(), got.Symptoms[i].Violation.Summary, got.Symptoms[i].Stack
 	return true
-}
-
-// validate returns an error if a scenario could not be loaded from a file, for example because
-// a fault names a client that is gone.
-func validate(s *scenarios.Scenario) error {
-	text, err := scenarios.Encode(s)
-	if err == nil {
-		_, err = scenarios.Parse(s.Name, text)
-	}
-	if err != nil {
-		return fmt.Errorf("invalid plan: %w", err)
-	}
-	return nil
 }
 
 // faultUntriggered reports whether a fault of the run was never triggered.

@@ -12,7 +12,9 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/family"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -49,6 +51,10 @@ type item struct {
 	Seed      int      `yaml:"seed"`
 	Seeds     int      `yaml:"seeds"`
 	TTL       duration `yaml:"ttl"`
+
+	Nemesis         []string     `yaml:"nemesis"`
+	NemesisInterval nemesis.Span `yaml:"nemesis-interval"`
+	TimeLimit       duration     `yaml:"time-limit"`
 }
 
 // duration is written 500ms, 10s or 2m.
@@ -98,6 +104,9 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 		e := Entry{
 			Locks: names, Topology: it.Topology, Seed: uint64(it.Seed), Seeds: it.Seeds, //nolint:gosec // checked to be positive
 			TTL: time.Duration(it.TTL),
+			Random: scenarios.Random{
+				Nemesis: it.Nemesis, Interval: it.NemesisInterval, TimeLimit: nemesis.Span{Fixed: time.Duration(it.TimeLimit)},
+			},
 		}
 		for _, name := range it.Scenarios {
 			e.Scenarios = append(e.Scenarios, scenarioPath(path, name))
@@ -143,6 +152,7 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 		for j, name := range it.Scenarios {
 			checkScenario(p, itemPath(p, at+"/scenarios", j), path, name)
 		}
+		it.checkRandom(p, at, path)
 		for _, list := range []struct {
 			key string
 			n   int
@@ -151,6 +161,28 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 				p.Fail(at+"/"+list.key, "the list is empty: leave %s out to run all that apply", list.key)
 			}
 		}
+	}
+}
+
+// checkRandom validates the keys that replace the settings of a random nemesis.
+func (it *item) checkRandom(p *scenarios.Places, at, path string) {
+	isRandom := func(name string) bool {
+		s, err := runs.Kit{}.LoadScenario(scenarioPath(path, name))
+		return err != nil || s.Random != nil // checkScenario reports the error
+	}
+	for _, key := range []string{"nemesis", "nemesis-interval", "time-limit"} {
+		if p.Has(at+"/"+key) && !slices.ContainsFunc(it.Scenarios, isRandom) {
+			p.Fail(at+"/"+key, "%s is for a scenario with random faults: add scenarios: random-faults", key)
+		}
+	}
+	for i, name := range it.Nemesis {
+		p.Word(itemPath(p, at+"/nemesis", i), name, family.Words())
+	}
+	if p.Has(at+"/nemesis-interval") && !scenarios.IsNemesisInterval(it.NemesisInterval) {
+		p.Fail(at+"/nemesis-interval", "nemesis-interval: %s", scenarios.NemesisIntervalRange)
+	}
+	if p.Has(at+"/time-limit") && !scenarios.IsTimeLimit(time.Duration(it.TimeLimit)) {
+		p.Fail(at+"/time-limit", "time-limit: %s", scenarios.TimeLimitRange)
 	}
 }
 

@@ -47,6 +47,14 @@ type Gate struct {
 	Found func(judge.Defect)
 	// Saved has the plans of a package's test. They belong to the fault search.
 	Saved saved.Selection
+	// Mode is [judge.ModeRandom] for the command run. Otherwise the suite determines it.
+	Mode judge.Mode
+	// Completed, if set, returns the result of a job that an interrupted command has completed, or nil.
+	Completed func(Job) *reports.Run
+	// Shrinking, if set, gets the number of causes that random faults have shown, before they are shrunk.
+	// Shrunk, if set, is called after each, possibly concurrently.
+	Shrinking func(causes int)
+	Shrunk    func()
 
 	watcher *watcher
 
@@ -58,18 +66,25 @@ const timelineWidth = 100
 
 // Plan returns the shard's jobs and the identity of their suite.
 func (g Gate) Plan() ([]Job, reports.GateSuite, error) {
-	load := g.Runner.Kit.LoadScenario
-	id := reports.GateSuite{Name: g.Suite.Name, File: g.Suite.File}
-	jobs, err := g.Suite.Jobs(g.Locks, load)
+	jobs, err := g.Suite.Jobs(g.Locks, g.Runner.Kit.LoadScenario)
 	if err != nil {
-		return nil, id, err
+		return nil, reports.GateSuite{Name: g.Suite.Name, File: g.Suite.File}, err
 	}
-	jobs = slices.DeleteFunc(jobs, func(j Job) bool {
+	return g.PlanJobs(slices.DeleteFunc(jobs, func(j Job) bool {
 		if j.Search {
 			return g.omitsSearch(j.Lock)
 		}
 		return g.Without != nil && g.Without(j.Job)
-	})
+	}))
+}
+
+// PlanJobs is like [Gate.Plan], with jobs in place of the suite's entries.
+func (g Gate) PlanJobs(jobs []Job) ([]Job, reports.GateSuite, error) {
+	id := reports.GateSuite{Name: g.Suite.Name, File: g.Suite.File}
+	jobs, err := g.divideRandom(jobs)
+	if err != nil {
+		return nil, id, err
+	}
 	for i := range jobs {
 		jobs[i].Index = i
 	}
@@ -80,7 +95,7 @@ func (g Gate) Plan() ([]Job, reports.GateSuite, error) {
 	if g.Shard.Of > len(jobs) {
 		return nil, id, fmt.Errorf("the suite %s has %d runs, too few for %d shards", g.Suite.Name, len(jobs), g.Shard.Of)
 	}
-	id.Fingerprint, err = Fingerprint(jobs, load)
+	id.Fingerprint, err = Fingerprint(jobs, g.Runner.Kit.LoadScenario)
 	return g.Shard.Cut(jobs), id, err
 }
 
@@ -104,6 +119,7 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 	}
 	out := &reports.Gate{
 		Suite: id, Shards: reports.GateShards{Of: max(g.Shard.Of, 1), Have: []int{max(g.Shard.I, 1)}}, RunID: g.RunID, FailOn: g.FailOn,
+		Mode: g.Mode,
 	}
 	if g.Suite.automatic() {
 		out.Mode, out.FailOn = judge.ModeAuto, auto.FailOn(g.FailOn)
@@ -118,7 +134,9 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 			regressions[j.Index] = g.runSaved(ctx, j)
 		}
 	}
-	out.Cases = g.runScenarios(ctx, slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search }))
+	out.Cases = g.runScenarios(ctx, slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search || j.isRandom() }))
+	random := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return !j.isRandom() })
+	out.Cases = append(out.Cases, g.runRandom(ctx, out, random)...)
 	if cluster.World(g.Suite.World).Real() { // the search is simulated, in workers of another kind
 		g.Runner.Crew.End()
 	}
@@ -158,8 +176,26 @@ func (g Gate) runScenarios(ctx context.Context, jobs []Job) (cases []reports.Cas
 		size = firstBatch
 	}
 	results := make([]*reports.Run, len(jobs))
-	for i := 0; i < len(jobs) && !g.stopped(); i += size {
-		copy(results[i:], runner.RunAll(ctx, all[i:min(i+size, len(all))]))
+	var left []int
+	for i, j := range jobs {
+		if g.Completed != nil {
+			results[i] = g.Completed(j)
+		}
+		if results[i] == nil {
+			left = append(left, i)
+		}
+	}
+	for batch := range slices.Chunk(left, max(size, 1)) {
+		if g.stopped() {
+			break
+		}
+		var some []store.Job
+		for _, i := range batch {
+			some = append(some, all[i])
+		}
+		for n, run := range runner.RunAll(ctx, some) {
+			results[batch[n]] = run
+		}
 	}
 	for i, run := range results {
 		c := &cases[i]
@@ -259,7 +295,7 @@ func (g Gate) whyNotRun(ctx context.Context, j Job) string {
 func caseOf(j Job) reports.Case {
 	c := reports.Case{
 		Index: j.Index, Scenario: j.Name, Lock: infile.BaseName(j.Lock), World: j.World, Topology: j.Topology, Seed: j.Seed,
-		TTLNanos: int64(j.TTL), Repeat: runs.Repeat(j.Job),
+		TTLNanos: int64(j.TTL), TimeLimitNanos: int64(j.TimeLimit), Repeat: runs.Repeat(j.Job),
 	}
 	if runs.IsPath(j.Scenario) {
 		c.File = j.Scenario

@@ -77,6 +77,9 @@ func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (st
 		if j.Server != "" { // its path may differ between the machines of the shards
 			fmt.Fprintln(sum, "real servers")
 		}
+		if j.isRandom() {
+			fmt.Fprintf(sum, "%q %v %d\n", j.Nemesis, j.NemesisInterval, j.TimeLimit)
+		}
 		if place := j.Resource.String(); place != "" {
 			fmt.Fprintf(sum, "%q\n", place)
 		}

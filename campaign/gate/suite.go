@@ -64,6 +64,8 @@ type Entry struct {
 	Seeds int
 	// TTL is the lease TTL. Zero selects the world's default.
 	TTL time.Duration
+	// Random replaces the settings of the scenarios that have a random nemesis. A zero field keeps the scenario's.
+	Random scenarios.Random
 
 	_ struct{} // named fields only
 }
@@ -223,6 +225,9 @@ func (l *lister) add(e Entry, sc named) error {
 			j := store.Job{
 				Scenario: sc.asked, Lock: lock, World: l.suite.World, Topology: e.Topology, Resource: l.suite.Resource, Server: l.suite.Server,
 				Seed: e.Seed + uint64(round), TTL: e.TTL, //nolint:gosec // a count is not negative
+			}
+			if sc.Random != nil {
+				j = WithRandom(j, e.Random)
 			}
 			if l.seen[j] {
 				continue

@@ -33,7 +33,7 @@ var roles = []role{
 	{"simulation", "cluster/sim/... cluster/process/keyspace harness/simulator adapter/... adapters internal/servers/...", []string{"core"}},
 	{"real servers", "cluster/process/... cluster/container cluster/programs resource", []string{"simulation"}},
 	{"judge", "internal/pipeline/judge", []string{"checks", "core"}},
-	{"reports", "reports/... store internal/view/...", []string{"judge"}},
+	{"reports", "reports/... store internal/view/... internal/soak", []string{"judge"}},
 	{"pipeline", "internal/pipeline/... campaign/... internal/app/... internal/servers/realservers risk/...", []string{"simulation", "reports"}},
 	{"front ends", ". cli cli/part internal/frontend/... serve inspect", []string{"pipeline"}},
 	{"assembly", "cmd/... cli/builtin cli/servers/... impl/catalogue harness campaign suite study playground", []string{"front ends", "locks", "real servers"}},

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -33,7 +32,9 @@ type Case struct {
 	Topology string `json:"topology,omitempty"`
 	Seed     uint64 `json:"seed"`
 	TTLNanos int64  `json:"ttl_ns,omitempty"`
-	Status   Status `json:"status"`
+	// TimeLimitNanos is the length of a run with a random nemesis, and 0 for any other run.
+	TimeLimitNanos int64  `json:"time_limit_ns,omitempty"`
+	Status         Status `json:"status"`
 	// Reason is why the case was not run.
 	Reason string `json:"reason,omitempty"`
 	// File is the path of a scenario that is not built in.
@@ -61,6 +62,8 @@ type Case struct {
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`
+	// Shrunk has an entry for each cause that this case is the first random run of its lock to show.
+	Shrunk []Shrunk `json:"shrunk,omitempty"`
 	// Repeat is the command that runs this case.
 	Repeat string `json:"repeat"`
 	// Run is nil if the case was not run.
@@ -89,12 +92,13 @@ type Calls struct {
 // Mode selects how a [Report] counts findings.
 type Mode string
 
-// The modes. All but ModeGate have one finding per cause, not per violated check.
+// The modes. All but ModeGate and ModeRandom have one finding per cause, not per violated check.
 const (
 	ModeGate    Mode = ""        // a gate of a fixed suite
 	ModeAuto    Mode = "auto"    // the automatic suite, in a gate or in go test
 	ModeTest    Mode = "test"    // a fixed suite in go test, where an inconclusive run is skipped
 	ModeExplore Mode = "explore" // like ModeTest, for a full fault search
+	ModeRandom  Mode = "random"  // the command run, for a scenario with a random nemesis
 )
 
 // State is the effect of a finding on the suite's result.
@@ -127,6 +131,8 @@ func (f rating) matches(entry Finding) bool {
 	return entry.accepts(f.Finding) || entry.covers(f.occurrence)
 }
 
+func (r *Report) countsCauses() bool { return r.Mode != ModeGate && r.Mode != ModeRandom }
+
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
 	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil || c.Suspected {
@@ -137,7 +143,7 @@ func (r *Report) rate(c *Case) []rating {
 		v := violationOf(*c.Run, f)
 		all = append(all, rating{Finding: f, Violation: v, Severity: SeverityOf(f.Check, v)})
 	}
-	if causes := Causes(*c.Run); r.Mode != ModeGate && len(all) > 0 && len(causes) > 0 {
+	if causes := Causes(*c.Run); r.countsCauses() && len(all) > 0 && len(causes) > 0 {
 		all = nil
 		for _, cause := range causes {
 			f := Finding{Lock: c.Run.Lock, Scenario: c.Run.Scenario, Check: cause.Check, Kind: cause.Kind}
@@ -159,17 +165,17 @@ func (r *Report) state(c *Case, f rating, all []rating) State {
 		waiver = InSearch
 	}
 	// If a run also has a finding that is the lock's fault, data loss on its servers is incidental.
-	waivable := c.Part > 0 || r.Mode != ModeGate && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
+	waivable := c.Part > 0 || r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
 	switch {
-	case !f.Severity.AtLeast(cmp.Or(r.FailOn, checks.Limit)), waivable && Waived(f.Violation, waiver):
+	case !f.Severity.AtLeast(r.Threshold(c)), waivable && Waived(f.Violation, waiver):
 		return Tolerated
 	case harmless(f.Violation):
 		return Tolerated
-	case r.Mode != ModeGate && f.Check == checks.Conduct && c.Scenario == calmScenario:
+	case r.countsCauses() && f.Check == checks.Conduct && c.Scenario == calmScenario:
 		return New
 	case slices.ContainsFunc(r.accepted(), f.matches):
 		return Known
-	case r.Mode != ModeGate && slices.ContainsFunc(all, func(o rating) bool {
+	case r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool {
 		// Baselines of earlier releases name only the first cause in a chain.
 		related := o.Check == f.Check || checks.LeadsTo(checks.Name(o.Check, o.Kind), checks.Name(f.Check, f.Kind))
 		return related && o.Severity.AtLeast(f.Severity) && Accepts(r.accepted(), o.Finding)

@@ -43,7 +43,8 @@ func TallyOf(runs []Run) Tally {
 	for _, r := range runs {
 		switch Stand(r) {
 		case Surprise:
-			t.Violation = true
+			t.Violation = t.Violation || !hasOnlyRandomLimits(r)
+			t.Failure = t.Failure || hasOnlyRandomLimits(r) && r.failed()
 		case Failed:
 			t.Failure = true
 		case Undecided:

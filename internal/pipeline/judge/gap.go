@@ -131,6 +131,7 @@ func (r *Report) collectGaps() {
 	r.NotTested = slices.DeleteFunc(r.NotTested, func(g Gap) bool { // another seed has tested it
 		return g.State == Tolerated && g.Check != "" && g.Runs < runs[[2]string{g.Lock, g.Scenario}]
 	})
+	r.tolerateRareGaps(runs)
 	if r.Incomplete {
 		add(Gap{Reason: "shards are missing", State: New, Runs: r.Suite.Runs - r.planned()})
 	}

@@ -1,0 +1,128 @@
+package gate
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"sync"
+
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/files/outfile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/pipeline/shrink"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// randomCause is a cause with the stored runs that show it, as positions among the cases.
+type randomCause struct {
+	key     string
+	shownIn []int
+}
+
+// explainRandom writes the pages of the runs that were kept, and shrinks their causes. The result of each cause goes
+// to the first case that shows it.
+func (g Gate) explainRandom(ctx context.Context, r *reports.Gate, jobs []Job, cases []reports.Case, keep runs.Keep) {
+	causes := g.causesToShrink(r, jobs, cases)
+	if g.Shrinking != nil {
+		g.Shrinking(len(causes))
+	}
+	shrunk := make([]judge.Shrunk, len(causes))
+	var tasks []func()
+	for i, cause := range causes {
+		tasks = append(tasks, func() { shrunk[i] = g.shrink(ctx, cause, jobs, cases, keep.Root) })
+	}
+	inParallel(tasks)
+	for i, cause := range causes {
+		first := &cases[cause.shownIn[0]]
+		first.Shrunk = append(first.Shrunk, shrunk[i])
+	}
+
+	tasks = nil
+	for _, c := range cases {
+		if keep.Root != "" && c.Run != nil && c.Run.History != "" && keep.Pages.Want(*c.Run) {
+			tasks = append(tasks, func() { writePage(c.Run) })
+		}
+	}
+	inParallel(tasks)
+}
+
+// inParallel runs tasks on all cores.
+func inParallel(tasks []func()) {
+	var all sync.WaitGroup
+	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
+	for _, task := range tasks {
+		slots <- struct{}{}
+		all.Go(func() {
+			defer func() { <-slots }()
+			task()
+		})
+	}
+	all.Wait()
+}
+
+func writePage(run *reports.Run) {
+	h, _, err := store.ReadHistory(run.History)
+	if err == nil {
+		run.Report, err = store.SaveReport(filepath.Dir(run.History), *run, h)
+	}
+	if err != nil { // a requested report that is missing, as on a full disk, is an error
+		run.Report = ""
+		*run = judge.AddError(*run, err)
+	}
+}
+
+// causesToShrink returns every cause for the command run. A suite gets only those that can fail it.
+func (g Gate) causesToShrink(r *reports.Gate, jobs []Job, cases []reports.Case) (causes []*randomCause) {
+	order := make([]int, len(cases))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cases[a].Index - cases[b].Index })
+	byTopic := map[topic]*randomCause{}
+	for _, i := range order {
+		c := &cases[i]
+		if c.Run == nil || c.Run.History == "" {
+			continue
+		}
+		for _, incidents := range judge.IncidentsOf(*c.Run) {
+			if r.Mode != judge.ModeRandom && !incidents.Severity.AtLeast((*judge.Report)(r).Threshold(c)) {
+				continue
+			}
+			t := topicOf(jobs[i], incidents.Key)
+			if byTopic[t] == nil {
+				byTopic[t] = &randomCause{key: incidents.Key}
+				causes = append(causes, byTopic[t])
+			}
+			if cause := byTopic[t]; len(cause.shownIn) < keptPerTopic {
+				cause.shownIn = append(cause.shownIn, i)
+			}
+		}
+	}
+	return causes
+}
+
+// shrink shrinks one cause, and saves its scenario beside the first run that shows it unless root is empty.
+func (g Gate) shrink(ctx context.Context, cause *randomCause, jobs []Job, cases []reports.Case, root string) judge.Shrunk {
+	if g.Shrunk != nil {
+		defer g.Shrunk()
+	}
+	var from []shrink.Source
+	for _, i := range cause.shownIn {
+		from = append(from, shrink.Source{Job: jobs[i].Job, Run: *cases[i].Run})
+	}
+	runner := g.Runner
+	runner.Keep = runs.Keep{}
+	shrunk, replay := shrink.Cause(ctx, runner, cause.key, from)
+	if shrunk.Scenario == "" || root == "" {
+		return shrunk
+	}
+	replay.Scenario = filepath.Join(from[0].Job.Dir(root), replay.Scenario+".yaml")
+	if err := outfile.Write(replay.Scenario, []byte(shrunk.Scenario)); err != nil {
+		return judge.Shrunk{Cause: cause.key, Reason: fmt.Sprintf("its scenario could not be saved: %v", err)}
+	}
+	shrunk.File, shrunk.Repeat = replay.Scenario, runs.Repeat(replay)
+	return shrunk
+}

@@ -1,0 +1,82 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/campaign/gate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/pipeline/auto"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+func storeJobs(jobs []gate.Job) (plain []store.Job) {
+	for _, j := range jobs {
+		plain = append(plain, j.Job)
+	}
+	return plain
+}
+
+// playGate runs the jobs with a progress display. Runs with random faults resume after an interrupted command.
+func playGate(ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, quiet bool) *reports.Gate {
+	scenarioJobs := storeJobs(slices.DeleteFunc(gate.ByRounds(jobs), func(j gate.Job) bool { return j.Search }))
+	random := slices.DeleteFunc(slices.Clone(scenarioJobs), func(j store.Job) bool { return !isRandomJob(j) })
+	saved, err := resume(runs.Keep{Root: g.Runner.Root}, random)
+	warnOfCheckpoint(io, err)
+	saved.announce(io, random)
+
+	bar := newProgress(io.err, saved.remaining(scenarioJobs), quiet)
+	bar.addEstimate(estimateSearches(g, jobs))
+	bar.label("finding", "findings")
+	g.Searched, g.Shrinking, g.Shrunk = bar.progress.step, bar.beginShrinking, bar.progress.step
+	announced := 0
+	if !quiet {
+		g.Found = func(d judge.Defect) {
+			announced++
+			bar.addFinding(foundLine(d.Lock, d.Severity, d.Title, d.Violation))
+		}
+	}
+	g.Completed = func(j gate.Job) *reports.Run { return saved.result(j.Job) }
+	g.Runner = runs.Runner{
+		Kit: io.deps.kit, Keep: g.Runner.Keep, Child: io.deps.child, Apart: io.deps.sessionChild,
+		Done: func(r reports.Run) {
+			saved.add(r)
+			bar.finish(r)
+		},
+	}
+	result := g.Play(ctx, jobs, id)
+	bar.end()
+	if g.Mode != judge.ModeRandom {
+		noteMerged(io.err, announced, result.Defects)
+	}
+	if ctx.Err() != nil && saved != nil {
+		fmt.Fprintln(io.err, "holdfast: run the same command again to resume")
+	}
+	warnOfCheckpoint(io, saved.end(ctx.Err() == nil))
+	return result
+}
+
+// warnOfCheckpoint prints an error of a checkpoint. It changes no verdict, but the command cannot be resumed.
+func warnOfCheckpoint(io streams, err error) {
+	if err != nil {
+		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
+	}
+}
+
+// estimateSearches returns about how many runs the fault searches among the jobs will take.
+func estimateSearches(g gate.Gate, jobs []gate.Job) int {
+	estimate := len(g.Saved.First)
+	for _, j := range jobs {
+		switch {
+		case !j.Search:
+		case g.Suite.Quick:
+			estimate += 2 * auto.QuickRuns // with its directed plans
+		case !g.Saved.Only:
+			estimate += auto.SearchRuns
+		}
+	}
+	return estimate
+}
