@@ -38,8 +38,8 @@ func (f evidence) randomCoverage(figures map[string]float64) (unmet []string) {
 
 	switch injected := f.countFaults(figures); {
 	case h.Random == history.NoFamily:
-		unmet = append(unmet, fmt.Sprintf("none of the selected faults is possible on the topology %s in the %s world: "+
-			"change --nemesis or --topology", h.Topology, h.World))
+		unmet = append(unmet, fmt.Sprintf("none of the selected faults is possible on the topology %s here: "+
+			"change --nemesis or --topology", h.Topology))
 	case injected == 0:
 		unmet = append(unmet, "no fault was injected: use a longer --time-limit, or a shorter --nemesis-interval")
 	}

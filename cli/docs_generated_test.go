@@ -169,6 +169,9 @@ scenario's locks with their [expected results](scenarios.md#expect); checks that
 
 // expectations lists a scenario's locks, grouped by their expected results.
 func expectations(s *scenarios.Scenario) string {
+	if s.Random != nil {
+		return strings.Join(s.Locks, ", ") + ": none; [only a bug fails it](../how-to/random-faults.md)"
+	}
 	var results []string
 	locks := map[string][]string{}
 	for _, lock := range s.Locks {

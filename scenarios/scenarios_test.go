@@ -44,7 +44,7 @@ func TestEveryEmbeddedScenario(t *testing.T) {
 			t.Errorf("%s asks for no coverage: it passes even if nothing happens", name)
 		}
 		for _, lock := range s.Locks {
-			if len(s.ExpectedOf(lock)) == 0 {
+			if len(s.ExpectedOf(lock)) == 0 && s.Random == nil {
 				t.Errorf("%s expects nothing of its own lock %s", name, lock)
 			}
 			executed := s.Nemesis.For(s.TopologyOf(lock, lock == "redlock"))
@@ -158,8 +158,9 @@ func TestTheTable(t *testing.T) {
 		"sentinel-cut-replicas":       {"basic": broke, "basic+wait": ok},
 		"sentinel-min-replicas":       {"basic": ok, "basic+wait": ok},
 	}
-	if want := slices.Sorted(maps.Keys(table)); !slices.Equal(Names(), want) {
-		t.Fatalf("the scenarios are %v, want %v", Names(), want)
+	withExpectations := slices.DeleteFunc(Names(), func(name string) bool { return name == "random-faults" })
+	if want := slices.Sorted(maps.Keys(table)); !slices.Equal(withExpectations, want) {
+		t.Fatalf("the scenarios are %v, want %v", withExpectations, want)
 	}
 	for name, row := range table {
 		s, err := Load(name)

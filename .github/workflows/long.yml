@@ -9,6 +9,25 @@ permissions:
   contents: read
 
 jobs:
+  # Each night has new seeds. The control must show no bug, on any of its topologies.
+  random-faults:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: sudo apt-get update && sudo apt-get install -y redis-server
+      - run: make build
+      - run: sed -i "s/^seed: .*/seed: $GITHUB_RUN_NUMBER/" .github/random-faults.yaml
+      - run: ./holdfast gate --config .github/random-faults.yaml
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: random-faults
+          path: runs
+
   long:
     runs-on: ubuntu-latest
     timeout-minutes: 360

@@ -41,10 +41,9 @@ func (t Tally) ExitCode() int {
 func TallyOf(runs []Run) Tally {
 	t := Tally{Unknown: len(runs) == 0}
 	for _, r := range runs {
-		switch Stand(r) {
+		switch standingForExitCode(r) {
 		case Surprise:
-			t.Violation = t.Violation || !hasOnlyRandomLimits(r)
-			t.Failure = t.Failure || hasOnlyRandomLimits(r) && r.failed()
+			t.Violation = true
 		case Failed:
 			t.Failure = true
 		case Undecided:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/family"
 )
@@ -37,11 +38,15 @@ func (r *Report) Threshold(c *Case) checks.Severity {
 	return cmp.Or(r.FailOn, checks.Limit)
 }
 
-// hasOnlyRandomLimits reports whether a run had random faults, and shows no bug.
-func hasOnlyRandomLimits(r Run) bool {
+// standingForExitCode is like [Stand], but a run with random faults is a surprise only if it shows a bug.
+func standingForExitCode(r Run) Standing {
 	coverage, _ := resultOf(r, checks.Coverage)
-	_, isRandom := coverage.Figures[family.FigureHolds]
-	return isRandom && r.Severity != checks.Bug
+	if _, isRandom := coverage.Figures[family.FigureHolds]; !isRandom || r.Severity == checks.Bug {
+		return Stand(r)
+	}
+	isViolated := func(c checker.Result) bool { return c.Verdict == checker.Violation }
+	r.Checks = slices.DeleteFunc(slices.Clone(r.Checks), isViolated)
+	return Stand(Conclude(r))
 }
 
 // tolerateRareGaps lets a check be inconclusive in fewer than half of the runs of a random nemesis. Among hundreds

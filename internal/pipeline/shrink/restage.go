@@ -167,6 +167,7 @@ func (r *recording) restaged(v checker.Found, attempt int) *scenarios.Scenario {
 		if f.Start > x.to || f.Stop <= origin || isCrash && f.Start < origin {
 			continue
 		}
+		f.Stop = min(f.Stop, end)
 		step := r.moved(f, origin)
 		s.Nemesis = append(s.Nemesis, renamed(step, func(name string) string { return cmp.Or(names[name], name) }))
 	}

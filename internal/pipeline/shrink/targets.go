@@ -28,6 +28,7 @@ func renamed(step nemesis.Step, rename func(string) string) nemesis.Step {
 				out = append(out, name)
 			}
 		}
+		slices.Sort(out)
 		return out
 	}
 	fault := reflect.New(reflect.TypeOf(step.Fault)).Elem()
@@ -45,7 +46,7 @@ func renamed(step nemesis.Step, rename func(string) string) nemesis.Step {
 		case *[][]string:
 			*targets = slices.Clone(*targets)
 			for i, group := range *targets {
-				(*targets)[i] = slices.Sorted(slices.Values(renameAll(group)))
+				(*targets)[i] = renameAll(group)
 			}
 		}
 	}

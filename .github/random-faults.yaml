@@ -1,0 +1,9 @@
+# yaml-language-server: $schema=../campaign/gate/suite.schema.json
+# The nightly workflow runs this suite, with its run number as the seed.
+name: nightly
+seed: 1
+runs:
+  - {locks: [reference, basic, redlock], scenarios: random-faults, time-limit: 24h}
+  - {locks: reference, scenarios: random-faults, topology: single, time-limit: 24h}
+  - {locks: reference, scenarios: random-faults, topology: sentinel, time-limit: 2h}
+  - {locks: reference, scenarios: random-faults, topology: cluster, time-limit: 2h}

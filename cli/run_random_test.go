@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+func TestRandomFlagsAreValidated(t *testing.T) {
+	for line, want := range map[string]string{
+		"random-faults --nemesis partiton":           `did you mean "partition"`,
+		"random-faults --nemesis=":                   "--nemesis is empty",
+		"random-faults --nemesis-interval 0":         "must be above 0",
+		"random-faults --nemesis-interval soon":      "must be above 0",
+		"random-faults --time-limit 3ttl":            "must be a time from 1s to 720h",
+		"random-faults --time-limit=-1h":             "must be a time from 1s to 720h",
+		"random-faults --time-limit 1000h":           "must be a time from 1s to 720h",
+		"random-faults --fail-on bugs":               `did you mean "bug"`,
+		"random-faults --lock basic --shard 1/3":     "too few for 3 shards",
+		"random-faults calm":                         "run them separately",
+		"calm --time-limit 1m":                       "--time-limit is for random faults",
+		"random-faults --time-limit 720h --seeds 24": "at most 1000000 at a time",
+	} {
+		invoke(t, append([]string{"run", "--out="}, strings.Fields(line)...)...).want(t, exitUsage, want)
+	}
+}
+
+func TestRandomFaultsThatTestNothingAreUnknown(t *testing.T) {
+	invoke(t, strings.Fields("run random-faults --lock redlock --nemesis failover --time-limit 60 --out=")...).
+		want(t, reports.ExitUnknown, "none of the selected faults is possible")
+}
