@@ -21,7 +21,7 @@ func inWorld(t *testing.T, topology cluster.Topology, nodes int, f func(*simserv
 	path := server(t)
 	err := sim.Bubble(func() {
 		w, err := simservers.New(simbackend.Config{
-			Config: sim.Config{Topology: topology, Nodes: nodes, Clients: 1, Seed: 1}, Program: path, OnLost: func(err error) { lost = err },
+			Config: sim.Config{Topology: topology, Nodes: nodes, Clients: 2, Seed: 1}, Program: path, OnLost: func(err error) { lost = err },
 		})
 		if err != nil {
 			t.Error(err)
