@@ -159,6 +159,7 @@ func (f *fake) ErrorReply(_ context.Context, n, reply string) error {
 	return f.call("error %s %q", n, reply)
 }
 func (f *fake) Promote(_ context.Context, n string) error { return f.call("promote %s", n) }
+func (f *fake) Rejoin(_ context.Context, n string) error  { return f.call("rejoin %s", n) }
 
 // Shard of a fake Redis Cluster of six: n4 copies n1.
 func (f *fake) Shard(context.Context) (string, []string, error) {

@@ -34,7 +34,7 @@ func (tr *tracer) connected(ctx context.Context) error {
 	mark, stale := "", false
 	if !first {
 		mark = fmt.Sprintf("holdfast-begin-%s-%d", tr.node.name, tr.connections)
-		if err := tr.node.direct.Echo(ctx, mark).Err(); err != nil {
+		if err := tr.echo(ctx, mark); err != nil {
 			return err
 		}
 		// A node of a Redis Cluster refuses to read its keys for as long as it is cut off from the others.
