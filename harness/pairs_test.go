@@ -3,7 +3,6 @@
 package harness
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"testing"
@@ -88,9 +87,9 @@ func TestEveryPairOfKindsRuns(t *testing.T) {
 
 func TestPairsWithElections(t *testing.T) {
 	needs.Programs(t, "cc", "redis-server")
-	others := []string{"kill", "stall", "cut", "failover"}
+	others := []string{"kill", "failover"}
 	if needs.Long() {
-		others = append(others, "disconnect", "partition", "delay", "clock", "flush", "evict", "error-reply")
+		others = append(others, "stall", "cut", "disconnect", "partition", "delay", "clock", "flush", "evict", "error-reply")
 	}
 	for _, other := range others {
 		for _, c := range []struct {
@@ -139,22 +138,26 @@ func TestFailoversFollowOneAnother(t *testing.T) {
 	}
 }
 
-// In both runs go-redis's failover client meets faults while it holds a mutex, and elections overlap.
-func TestRandomFaultsOnSentinelAreReproducible(t *testing.T) {
+// On Sentinel, go-redis's failover client meets faults while it holds a mutex, and elections overlap. Its
+// client for a Redis Cluster reorders its nodes after a minute.
+func TestRandomFaultsWithElectionsAreReproducible(t *testing.T) {
 	needs.Programs(t, "cc", "redis-server")
 	s, err := scenarios.Load("random-faults")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var hashes []string
-	for _, seed := range []uint64{4, 7, 7} {
-		r := Run(t.Context(), Config{Scenario: s, Lock: entry(t, "reference"), Topology: cluster.Sentinel, Seed: seed})
-		if r.Err != nil || r.Skipped != "" {
-			t.Fatalf("seed %d: %v %s", seed, r.Err, r.Skipped)
+	s.Length = nemesis.TTLs(12)
+	for topology, seed := range map[cluster.Topology]uint64{cluster.Sentinel: 7, cluster.RedisCluster: 30} {
+		var histories [2]string
+		for i := range histories {
+			r := Run(t.Context(), Config{Scenario: s, Lock: entry(t, "reference"), Topology: topology, Seed: seed})
+			if r.Err != nil || r.Skipped != "" {
+				t.Fatalf("%s: %v %s", topology, r.Err, r.Skipped)
+			}
+			histories[i] = fmt.Sprint(r.History.Events)
 		}
-		hashes = append(hashes, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, r.History.Events))))
-	}
-	if hashes[1] != hashes[2] {
-		t.Error("one seed gave two histories")
+		if histories[0] != histories[1] {
+			t.Errorf("%s: one seed gave two histories", topology)
+		}
 	}
 }

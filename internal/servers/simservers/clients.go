@@ -34,10 +34,9 @@ func (w *World) Endpoints(client string) []impl.Node {
 		n := endpoint(w.nodes[0])
 		n.Name, n.Discovery = "cluster", d
 		n.Connect = func(o *redis.Options) redis.UniversalClient {
-			return redisclient.Cluster(d, o, func(o *redis.Options) *redis.Client {
+			return clusterClient(d, o, func(o *redis.Options) {
 				i := slices.IndexFunc(w.nodes, func(n *node) bool { return n.addr() == o.Addr })
 				o.Limiter = endpoint(w.nodes[max(i, 0)]).Options().Limiter
-				return clusterNodeClient(o)
 			})
 		}
 		return []impl.Node{n}

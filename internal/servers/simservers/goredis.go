@@ -188,21 +188,3 @@ func (c *sentinelConn) Close() error {
 	defer c.release()
 	return c.Conn.Close()
 }
-
-func clusterNodeClient(o *redis.Options) *redis.Client {
-	client := redis.NewClient(o)
-	client.AddHook(lateReload{})
-	return client
-}
-
-// lateReload keeps the goroutine that reloads the slots from racing with the caller that started it.
-type lateReload struct{ noHook }
-
-func (lateReload) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
-	return func(ctx context.Context, cmd redis.Cmder) error {
-		if cmd.Name() == "cluster" {
-			time.Sleep(333 * time.Nanosecond)
-		}
-		return next(ctx, cmd)
-	}
-}
