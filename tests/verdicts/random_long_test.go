@@ -1,0 +1,93 @@
+//go:build linux && long
+
+package verdicts
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/soak"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+var randomSeed = flag.Int("random-seed", 1, "the seed of the tests with random faults")
+
+// soakLock runs random faults through a gate, which shrinks only the bugs.
+func soakLock(t *testing.T, lock, timeLimit, topology string) (*soak.Lock, outcome) {
+	t.Helper()
+	dir := t.TempDir()
+	item := map[string]any{"locks": lock, "scenarios": "random-faults", "time-limit": timeLimit, "seed": *randomSeed}
+	if topology != "" {
+		item["topology"] = topology
+	}
+	suite, err := json.Marshal(map[string]any{"runs": []any{item}})
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(dir, "holdfast.yaml"), suite, 0o644))
+	o := command(t, dir, nil, "gate", "--quiet", "--out=", "--format", "json")
+	var report judge.Report
+	if err := json.Unmarshal([]byte(o.Stdout), &report); err != nil {
+		t.Fatalf("%v: %s", err, o.Stderr)
+	}
+	return soak.Summarize(&report).Locks[0], o
+}
+
+func bugsOf(l *soak.Lock) []*soak.Cause {
+	return slices.DeleteFunc(slices.Clone(l.Causes), func(c *soak.Cause) bool { return c.Severity != checks.Bug })
+}
+
+func TestRandomFaultsAccuseNoCorrectLock(t *testing.T) {
+	needs.Programs(t, "cc", "redis-server")
+	for _, topology := range []string{"single", "replicated", "independent", "sentinel", "cluster"} {
+		t.Run(topology, func(t *testing.T) {
+			l, o := soakLock(t, "reference", "10h", topology)
+			t.Logf("%d holds in %d runs", l.Holds, l.Runs)
+			for _, bug := range bugsOf(l) {
+				t.Errorf("%s: %s", bug.Repeat, bug.First.Summary)
+			}
+			if o.Code != reports.ExitExpected {
+				t.Errorf("exit code %d", o.Code)
+			}
+		})
+	}
+}
+
+// A mutant counts as found if an hour of random faults shows a bug that its original does not show.
+func TestRandomFaultsFindMutants(t *testing.T) {
+	ofOriginals := map[string][]*soak.Cause{}
+	found, sizes := 0, map[string]int{}
+	for _, mutant := range catalogue.Mutants() {
+		if _, ok := ofOriginals[mutant.TwinOf]; !ok {
+			original, _ := soakLock(t, mutant.TwinOf, "1h", "")
+			ofOriginals[mutant.TwinOf] = bugsOf(original)
+		}
+		l, _ := soakLock(t, mutant.Name, "1h", "")
+		var keys []string
+		for _, bug := range bugsOf(l) {
+			size := "not shrunk"
+			if bug.Shrunk != nil && bug.Shrunk.Scenario != "" {
+				size = strconv.Itoa(len(bug.Shrunk.Faults))
+			}
+			sizes[size]++
+			if !slices.ContainsFunc(ofOriginals[mutant.TwinOf], func(c *soak.Cause) bool { return c.Key == bug.Key }) {
+				keys = append(keys, fmt.Sprintf("%s (%s)", bug.Key, size))
+			}
+		}
+		t.Logf("%s: %q", mutant.Name, keys)
+		found += min(len(keys), 1)
+	}
+	all := len(catalogue.Mutants())
+	t.Logf("%d of %d mutants are found; bugs by the faults of their shrunk scenario: %v", found, all, sizes)
+	if 2*found < all {
+		t.Errorf("only %d of %d mutants are found", found, all)
+	}
+}
