@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/plots"
 	"github.com/holdfast-io/holdfast/store"
@@ -72,7 +73,7 @@ func draw(io streams, r reports.Run, h *history.History, dir string) error {
 	if h == nil || len(h.Events) == 0 {
 		return fmt.Errorf("the run recorded no events, so there is nothing to plot")
 	}
-	return drawAll(io.out, plots.Of(facts.Gather(reports.Tame(h)), r.Checks), dir)
+	return drawAll(io.out, plots.Of(facts.Gather(reports.Tame(h)), incident.Drawn(r)), dir)
 }
 
 // drawAll writes plots to a directory as PNG and SVG, and prints their paths to list.

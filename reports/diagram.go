@@ -119,7 +119,7 @@ func gutterOf(h *history.History, width int) int {
 			widest = max(widest, len(e.Op.Client)+len(" lease"), len(e.Op.Client)+1+len(e.Op.Lock)*several+threaded)
 		case e.Server != nil:
 			widest = max(widest, len(e.Server.Node)+1+len(labels[e.Server.Key]))
-		case e.Nemesis != nil && e.Nemesis.Phase != history.Never:
+		case e.Nemesis != nil && e.Nemesis.Phase == history.Start:
 			widest = max(widest, len(facts.Fault{Fault: e.Nemesis.Fault}.Name()))
 		}
 	}

@@ -2,11 +2,13 @@ package reports
 
 import (
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
 // How much of a run a diagram shows, in TTLs. With six TTLs in about 85 columns a lease is 14 columns
@@ -61,22 +63,41 @@ func newFrame(gathered *facts.Facts, results []checker.Result, cols int) frame {
 // focus returns the most relevant interval and a description of it.
 func focus(gathered *facts.Facts, results []checker.Result, ttl, end int64) (span, string) {
 	if spans := violationSpans(gathered, results, ttl); len(spans) > 0 {
-		s, shown := spans[0], 0
-		for _, o := range spans {
-			if j := s.join(o); j.to-j.from <= widest*ttl {
-				s = j
-				shown++
-			}
+		if all, fits := joinWithin(spans, widest*ttl); fits {
+			return all, "around the violation" + plural(len(spans))
 		}
-		if shown < len(spans) {
-			return s, "around the first violation"
+		shown := spans[:1]
+		if x, ok := incident.First(results); ok {
+			// The cause and its gravest effect. The others, such as a fencing token's, may reach far back.
+			parts := x.Results()
+			shown = violationSpans(gathered, parts[:min(len(parts), 2)], ttl)
 		}
-		return s, "around the violation" + plural(len(spans))
+		if len(shown) == 0 { // the history is truncated
+			shown = spans[:1]
+		}
+		s, _ := joinWithin(shown, widest*ttl)
+		if slices.ContainsFunc(spans, func(o span) bool { return o.to < s.from }) {
+			return s, "around a violation of the first cause"
+		}
+		return s, "around the first violation"
 	}
 	for _, ft := range gathered.Faults {
 		return span{from: max(0, ft.Start-ttl), to: min(end, ft.Start+(widest-1)*ttl)}, "around the first fault"
 	}
 	return span{to: min(end, widest*ttl)}, "the start of the run"
+}
+
+// joinWithin extends the first span by each other span that keeps it within a length, and reports whether all do.
+func joinWithin(spans []span, length int64) (joined span, fits bool) {
+	joined, fits = spans[0], true
+	for _, s := range spans {
+		if j := joined.join(s); j.to-j.from <= length {
+			joined = j
+		} else {
+			fits = false
+		}
+	}
+	return joined, fits
 }
 
 // violationSpans returns a span for each violation, most severe first. A span includes the holds

@@ -2,13 +2,13 @@ package reports
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
-// Plainly returns one sentence that describes how a run ended: the harm done by its most
+// Plainly returns one sentence that describes how a run ended: the harm done in the incident of its most
 // severe cause, or else that cause's title.
 func Plainly(r Run) string {
 	causes := explainAll(r)
@@ -22,8 +22,11 @@ func Plainly(r Run) string {
 		return "The run is inconclusive."
 	}
 	x := causes[0]
+	shown := incident.All(r)[0].Results()
 	involves := func(kind string) bool {
-		return strings.Contains(x.Name+" "+x.Then, checks.Name(checks.Exclusion, kind))
+		return slices.ContainsFunc(shown, func(c checker.Result) bool {
+			return c.Name == checks.Exclusion && kindOf(c) == kind
+		})
 	}
 	switch {
 	case involves(checker.Broken):

@@ -166,7 +166,7 @@ func (p *timelineDiagram) paintWaits(lanes *laneSet) {
 // has expired.
 func (p *timelineDiagram) paintPauses(lanes *laneSet) {
 	for _, ft := range p.faults {
-		if ft.Fault != "pause" {
+		if ft.Fault != "pause" || !p.shows(ft.Start, ft.Stop) {
 			continue
 		}
 		paused := []facts.Interval{{From: ft.Start, To: ft.Stop}}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
 // markdownWidth keeps a diagram within the code block of a job summary.
@@ -73,7 +74,7 @@ func markdownRun(r Run, h *history.History) []string {
 	}
 	p.paragraph("**Responsible:** ", s.Blame)
 	p.paragraph("**Damage:** ", s.Damage)
-	p.code(Diagram(h, r.Checks, markdownWidth, false)...)
+	p.code(Diagram(h, incident.Drawn(r), markdownWidth, false)...)
 	if len(s.Violations) > 1 {
 		p.add("", "<details><summary>All violations</summary>", "")
 		for _, v := range s.Violations {

@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
 // Story is a run in words. Text, markdown and HTML all print it, so they agree.
@@ -53,7 +56,7 @@ type Answered struct {
 func Tell(r Run, most int) Story {
 	word, detail := headline(r)
 	s := Story{
-		Word: word, Detail: detail, Standing: Stand(r), Grounds: mismatchReasons(r), Causes: explainAll(r),
+		Word: word, Detail: detail, Standing: Stand(r), Grounds: mismatchReasons(r), Causes: explainIncidents(r),
 		Errors: errorLine(r, Printable), Repeat: repeatOf(r),
 	}
 	s.Blame = blame(s.Causes)
@@ -78,6 +81,26 @@ func Tell(r Run, most int) Story {
 		})
 	}
 	return s
+}
+
+// explainIncidents describes each cause of a run by one incident. If that incident did no harm but another did, the
+// sentence about the harm states so.
+func explainIncidents(r Run) []Explained {
+	all := explainAll(r)
+	for i, shown := range incident.All(r) {
+		x := &all[i]
+		if len(shown.Effects) == 0 {
+			if x.Harm != "" {
+				x.Harm = "In another incident: " + x.Harm
+			}
+			continue
+		}
+		x.Harm = upper(firstLine(judge.Representative(shown.Effects[0]).Summary))
+		if strings.Contains(x.Shown, x.Harm) {
+			x.Harm = ""
+		}
+	}
+	return all
 }
 
 // bySeverity returns the violated results and their violations, both ordered most severe first.

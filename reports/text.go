@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
 // TextOptions configures the layout of text output.
@@ -105,7 +106,7 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	if !compact || slices.ContainsFunc(s.Causes, func(x Explained) bool { return x.Check == checks.Linearizability }) {
 		p.contradiction(r, h)
 	}
-	if diagram := Diagram(h, r.Checks, p.width, opt.Color); len(diagram) > 0 {
+	if diagram := Diagram(h, incident.Drawn(r), p.width, opt.Color); len(diagram) > 0 {
 		p.add("")
 		p.add(diagram...)
 	}

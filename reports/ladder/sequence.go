@@ -10,11 +10,13 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -46,9 +48,12 @@ type sequence struct {
 	pauses []facts.Fault
 }
 
-// Of lays out the diagram of a run. Time runs downward and is not to scale. It returns false if no
-// client held the lock.
+// Of lays out the diagram of a run, or of one incident of its most severe cause. Time runs downward and is not to
+// scale. It returns false if no client held the lock.
 func Of(gathered *facts.Facts, results []checker.Result) (*Ladder, bool) {
+	if x, ok := incident.First(results); ok {
+		results = x.Results()
+	}
 	s := &sequence{facts: gathered, holds: selectHolds(gathered, results)}
 	if len(s.holds) == 0 {
 		return nil, false
@@ -95,7 +100,8 @@ func (d *Ladder) Caption() string {
 }
 
 // selectHolds chooses the holds to draw, in order of preference: overlapping holds with a lost update,
-// any overlapping holds, those of another violation, those around a refused write, or the first two.
+// any overlapping holds, those of another violation, those around a refused write, or else the last hold
+// before a violation and the next one. A run without any of these shows its first two holds.
 func selectHolds(gathered *facts.Facts, results []checker.Result) []*facts.Acquisition {
 	overlaps, bad := reports.Overlaps(gathered, results), reports.Violated(results)
 	for _, r := range bad {
@@ -127,18 +133,36 @@ func selectHolds(gathered *facts.Facts, results []checker.Result) []*facts.Acqui
 			}
 		}
 	}
+	start := startOf(gathered, bad)
 	for _, w := range gathered.Resource {
-		if w.F == history.Write && !w.Applied {
+		if w.F == history.Write && !w.Applied && start < 0 {
 			return ordered(append(held(gathered.ByAcq[w.Acq]), before(gathered, w)...))
 		}
 	}
 	var first []*facts.Acquisition
 	for _, a := range gathered.Acquisitions {
-		if a.Held() && len(first) < 2 && !slices.ContainsFunc(first, func(b *facts.Acquisition) bool { return b.Client == a.Client }) {
+		isOtherClient := !slices.ContainsFunc(first, func(b *facts.Acquisition) bool { return b.Client == a.Client })
+		switch {
+		case !a.Held():
+		case a.Done <= start:
+			first = []*facts.Acquisition{a}
+		case len(first) < 2 && isOtherClient:
 			first = append(first, a)
 		}
 	}
 	return ordered(first)
+}
+
+// startOf returns the time of the first event of the first violation, or -1.
+func startOf(gathered *facts.Facts, bad []checker.Result) int64 {
+	if len(bad) == 0 || len(bad[0].Violations) == 0 || len(bad[0].Violations[0].Ops) == 0 {
+		return -1
+	}
+	i := slices.Min(bad[0].Violations[0].Ops)
+	if i < 0 || i >= len(gathered.History.Events) {
+		return -1
+	}
+	return gathered.History.Events[i].T
 }
 
 // before returns the hold of the last write by another acquisition that was applied before w.
@@ -348,9 +372,9 @@ func (s *sequence) nodes() {
 // faults adds the pauses of the drawn clients, and notes for the first few other faults in the span.
 func (s *sequence) faults() {
 	from, to := s.span()
-	notes := 0
+	notes, clients := 0, s.facts.Clients()
 	for _, x := range s.facts.Faults {
-		if x.Start > to || x.Stop < from {
+		if x.Start > to || x.Stop < from || s.hitsOnlyOthers(x, clients) {
 			continue
 		}
 		if x.Fault == "pause" && len(x.On) > 0 && slices.Contains(s.lanes, x.On[0]) {
@@ -363,6 +387,17 @@ func (s *sequence) faults() {
 			s.steps = append(s.steps, step{t: max(x.Start, from), from: serviceLane, words: x.Name() + ": " + x.What, alarm: true})
 		}
 	}
+}
+
+// hitsOnlyOthers reports whether each target of a fault is a client that is not drawn, or a link of such a client.
+func (s *sequence) hitsOnlyOthers(x facts.Fault, clients []string) bool {
+	isOther := func(name string) bool { return slices.Contains(clients, name) && !slices.Contains(s.lanes, name) }
+	for _, target := range x.On {
+		if !slices.ContainsFunc(strings.Split(target, "->"), isOther) {
+			return false
+		}
+	}
+	return len(x.On) > 0
 }
 
 // Dimensions that do not depend on the width, in points.

@@ -12,6 +12,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/family"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -37,7 +39,8 @@ type encoder struct {
 
 // encode returns the run as JSON that is safe inside a script element: "<", "&" and line separators
 // are always escaped.
-func encode(h *history.History, gathered *facts.Facts, checks []checker.Result, violations []violation) ([]byte, error) {
+func encode(gathered *facts.Facts, r reports.Run, violations []violation, incidents []shownIncident) ([]byte, error) {
+	h := gathered.History
 	e := &encoder{index: map[string]int{"": 0}, strings: []string{""}, clients: clientsOf(h), places: placesOf(h)}
 	e.seats = reports.Seats(gathered, e.clients)
 	e.lanes = make(map[reports.Seat]int64, len(e.seats))
@@ -57,29 +60,30 @@ func encode(h *history.History, gathered *facts.Facts, checks []checker.Result, 
 	e.b = append(e.b, ']')
 	e.list("holds", func(sep func()) { e.holds(gathered, sep) })
 	e.list("waits", func(sep func()) { e.waits(gathered, sep) })
-	e.list("both", func(sep func()) { e.both(gathered, checks, sep) })
+	e.list("both", func(sep func()) { e.both(gathered, r.Checks, sep) })
 	rest := struct {
-		Strings    []string     `json:"strings"`
-		Seats      []clientLane `json:"seats"`
-		Places     [][2]string  `json:"places"`
-		Faults     []fault      `json:"faults"`
-		Violations []link       `json:"violations"`
-		Focus      []int64      `json:"focus,omitempty"`
-		TTL        int64        `json:"ttl"`
-		End        int64        `json:"end"`
+		Strings    []string        `json:"strings"`
+		Seats      []clientLane    `json:"seats"`
+		Places     [][2]string     `json:"places"`
+		Faults     []fault         `json:"faults"`
+		Families   []family.Family `json:"families"`
+		Violations []link          `json:"violations"`
+		Incidents  []incidentLink  `json:"incidents,omitempty"`
+		Focus      []int64         `json:"focus,omitempty"`
+		TTL        int64           `json:"ttl"`
+		End        int64           `json:"end"`
 	}{
 		Strings: e.strings, Seats: e.shownSeats(), Places: e.places, Faults: faultsOf(gathered), Violations: links(violations),
 		TTL: max(int64(h.Header.TTL), 0), End: max(gathered.End, 1),
 	}
+	rest.Families = familiesOf(rest.Faults)
 	for i := range rest.Strings {
 		rest.Strings[i] = displayText(rest.Strings[i])
 	}
 	for i, p := range rest.Places {
 		rest.Places[i] = [2]string{displayText(p[0]), displayText(p[1])}
 	}
-	if from, to, some := reports.Focus(gathered, checks); some {
-		rest.Focus = []int64{from, to}
-	}
+	rest.Focus, rest.Incidents = focusOf(gathered, incident.Drawn(r)), incidentLinks(gathered, r, incidents)
 	b, err := json.Marshal(rest) // escapes <, >, & and the line separators
 	if err != nil {
 		return nil, fmt.Errorf("encoding the run for the HTML report: %w", err)
@@ -293,13 +297,14 @@ func (e *encoder) shownSeats() []clientLane {
 
 // fault is one fault with the names of the clients and nodes that it affects.
 type fault struct {
-	Fault   string   `json:"fault"`
-	What    string   `json:"what"`
-	Why     string   `json:"why"`
-	On      []string `json:"on"`
-	From    int64    `json:"from"`
-	To      int64    `json:"to"`
-	Stopped bool     `json:"stopped"`
+	Fault   string        `json:"fault"`
+	Family  family.Family `json:"family"`
+	What    string        `json:"what"`
+	Why     string        `json:"why"`
+	On      []string      `json:"on"`
+	From    int64         `json:"from"`
+	To      int64         `json:"to"`
+	Stopped bool          `json:"stopped"`
 }
 
 func faultsOf(f *facts.Facts) []fault {
@@ -313,13 +318,26 @@ func faultsOf(f *facts.Facts) []fault {
 				}
 			}
 		}
-		out = append(out, fault{Fault: displayText(x.Name()), What: displayText(cmp.Or(x.What, strings.Join(x.On, ", "))), Why: displayText(x.Why),
-			On: on, From: x.Start, To: x.Stop, Stopped: x.StopIndex >= 0})
+		out = append(out, fault{
+			Fault: displayText(x.Name()), Family: family.Of(x.Fault),
+			What: displayText(cmp.Or(x.What, strings.Join(x.On, ", "))), Why: displayText(x.Why),
+			On: on, From: x.Start, To: x.Stop, Stopped: x.StopIndex >= 0,
+		})
 	}
 	for _, b := range reports.BusyTimes(f.History) {
-		out = append(out, fault{Fault: "machine", What: displayText(b.What), On: b.On, From: b.From, To: b.To, Stopped: true})
+		out = append(out, fault{
+			Fault: "machine", Family: family.Other, What: displayText(b.What),
+			On: b.On, From: b.From, To: b.To, Stopped: true,
+		})
 	}
 	return out
+}
+
+// familiesOf returns the families that occur, in the order of their lanes.
+func familiesOf(faults []fault) []family.Family {
+	return slices.DeleteFunc(family.All(), func(f family.Family) bool {
+		return !slices.ContainsFunc(faults, func(x fault) bool { return x.Family == f })
+	})
 }
 
 // link is a violation as the diagram needs it.

@@ -20,9 +20,11 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/family"
 	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/internal/view"
 	"github.com/holdfast-io/holdfast/internal/view/chart"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 )
@@ -74,12 +76,9 @@ const maxTextBytes = 2000
 // content is what the template shows.
 type content struct {
 	Policy, Word, Detail, Class string
-	Summary                     view.Summary
-	// schedule is that of the first cause.
-	schedule []checker.Step
-	// Ladder is the sequence diagram of a run without a schedule, and Slim is its form for narrow screens.
-	Ladder, Slim         template.HTML
-	LadderCaption        string
+	// firstScreen is that of the most severe cause. Incidents has one for each cause.
+	firstScreen
+	Incidents            []shownIncident
 	Standing             string
 	Grounds              []string
 	Blame, Damage        string
@@ -87,6 +86,7 @@ type content struct {
 	Remarks              []string
 	Violations           []violation
 	Label, Nothing, Text string
+	Families             []family.Family
 	Plots                []figure
 	Checks               []check
 	Config               [][2]string
@@ -142,21 +142,25 @@ func (c *content) draw(r reports.Run, h *history.History) (err error) {
 	c.Config = append(c.Config, headerLines(h)...)
 	tamed := reports.Tame(h)
 	gathered := facts.Gather(tamed)
-	c.Text = clip(strings.Join(reports.DiagramOf(gathered, r.Checks, textWidth, false), "\n"), 100_000)
-	if len(c.schedule) > 0 {
-		c.Summary.Diagram = diagramOf(gathered, c.schedule)
-	} else if l, ok := ladder.Of(gathered, r.Checks); ok {
-		c.Ladder, c.Slim, c.LadderCaption = template.HTML(l.SVG()), template.HTML(l.Slim().SVG()), displayText(l.Caption())
+	drawn := incident.Drawn(r)
+	c.Text = clip(strings.Join(reports.DiagramOf(gathered, drawn, textWidth, false), "\n"), 100_000)
+	for i := range c.Incidents {
+		c.Incidents[i].draw(gathered)
+	}
+	if len(c.Incidents) > 0 {
+		c.firstScreen = c.Incidents[0].firstScreen
+	} else {
+		c.drawLadder(gathered, drawn)
 	}
 	for _, plot := range chart.Of(gathered) {
 		c.Plots = append(c.Plots, figure{SVG: template.HTML(plot.SVG()), Caption: displayText(plot.Caption)})
 	}
 	var data []byte
-	data, err = encode(tamed, gathered, r.Checks, c.Violations)
+	data, err = encode(gathered, r, c.Violations, c.Incidents)
 	if err != nil {
 		return err
 	}
-	c.Data = template.JS(data)
+	c.Data, c.Families = template.JS(data), familiesOf(faultsOf(gathered))
 	c.Label = fmt.Sprintf("Timeline of %s: %s, %s, %s over %s.", c.Summary.Subject,
 		text.Count(len(clientsOf(tamed)), "client"), text.Count(len(placesOf(tamed)), "server key"), text.Count(len(gathered.Faults), "fault"), seconds(gathered.End))
 	return nil
@@ -167,11 +171,12 @@ func newContent(r reports.Run) content {
 	s := reports.Tell(r, maxListedViolations)
 	c := content{
 		Policy: policy, CSS: template.CSS(pageCSS), JS: template.JS(script),
-		Word: displayText(s.Word), Detail: displayText(s.Detail), Class: classOf(r.Verdict), Summary: summarize(r, s),
+		Word: displayText(s.Word), Detail: displayText(s.Detail), Class: classOf(r.Verdict),
 		Standing: s.Standing.String(), Blame: displayText(s.Blame), Damage: displayText(s.Damage), Repeat: displayText(s.Repeat),
 	}
-	if len(s.Causes) > 0 {
-		c.schedule = s.Causes[0].Steps
+	c.Summary, c.Incidents = summarizeRun(r, s), incidentsOf(r, s)
+	if len(c.Incidents) > 0 {
+		c.firstScreen = c.Incidents[0].firstScreen
 	}
 	for _, x := range s.Causes {
 		for _, text := range []*string{&x.Name, &x.Title, &x.Sentence, &x.Shown, &x.Again, &x.Then, &x.Harm, &x.Do} {

@@ -11,33 +11,44 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// summarize returns the first screen without its diagram. It is about the most severe cause.
-func summarize(r reports.Run, story reports.Story) view.Summary {
-	s := view.Summary{Label: displayText(story.Word), Class: classOf(r.Verdict), Title: reports.Plainly(r), Subject: "scenario " + r.Scenario}
+// summarizeRun returns the first screen of a run without its diagram, as if the run had no violation.
+func summarizeRun(r reports.Run, story reports.Story) view.Summary {
+	subject := "scenario " + r.Scenario
 	if fault, ok := strings.CutPrefix(r.Scenario, judge.SearchPrefix); ok {
-		s.Subject = "fault: " + fault
+		subject = "fault: " + fault
 	}
 	if r.Lock != judge.UnnamedLock {
-		s.Subject = r.Lock + ", " + s.Subject
+		subject = r.Lock + ", " + subject
 	}
-	s.Facts = append([]string{r.About}, story.Grounds...)
-	if len(story.Causes) > 0 {
-		cause := story.Causes[0]
-		s.Label, s.Class = cause.Label(), cmp.Or(string(cause.Severity), s.Class)
-		s.Calls, s.Fix = displayTexts(sourceOf(cause)), displayText(cause.Do)
-		if cause.Expected { // a demonstration, in which the outcome matters most
-			s.Subject += ": expected by this scenario"
-			s.Facts = append(s.Facts, cause.Sentence, cause.Harm)
-		} else {
-			s.Title, s.Facts = cause.Title, []string{cause.Sentence, cause.Harm}
-		}
-		if r.Error != "" && !cause.Expected {
-			s.Facts = append(s.Facts, "The run failed: "+reports.InLine(r.Error))
-		}
+	return view.Summary{
+		Label: displayText(story.Word), Class: classOf(r.Verdict), Subject: displayText(subject),
+		Title: displayText(strings.TrimSuffix(reports.Plainly(r), ".")),
+		Facts: paragraphs(append([]string{r.About}, story.Grounds...)...),
 	}
-	s.Facts = displayTexts(slices.DeleteFunc(s.Facts, func(fact string) bool { return fact == "" }))
-	s.Title, s.Subject = displayText(strings.TrimSuffix(s.Title, ".")), displayText(s.Subject)
+}
+
+// summarizeCause replaces the summary of a run with the summary of one of its causes.
+func summarizeCause(s view.Summary, r reports.Run, cause reports.Explained, isFirst bool) view.Summary {
+	s.Label, s.Class = cause.Label(), cmp.Or(string(cause.Severity), s.Class)
+	s.Calls, s.Fix = displayTexts(sourceOf(cause)), displayText(cause.Do)
+	facts := paragraphs(cause.Sentence, cause.Harm)
+	if cause.Expected && isFirst { // a demonstration, in which the outcome matters most
+		s.Subject += ": expected by this scenario"
+		s.Facts = slices.Concat(s.Facts, facts)
+		return s
+	}
+	s.Title, s.Facts = displayText(strings.TrimSuffix(cause.Title, ".")), facts
+	switch {
+	case cause.Expected:
+		s.Subject += ": expected by this scenario"
+	case r.Error != "":
+		s.Facts = append(s.Facts, displayText("The run failed: "+reports.InLine(r.Error)))
+	}
 	return s
+}
+
+func paragraphs(texts ...string) []string {
+	return displayTexts(slices.DeleteFunc(texts, func(text string) bool { return text == "" }))
 }
 
 // sourceOf returns the calls that sent the faulty command. If the defect is no command, such as a

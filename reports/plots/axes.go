@@ -51,7 +51,8 @@ func ofChart(c *chart.Chart) Plot {
 	}
 	lines := plotter.NewGrid()
 	lines.Vertical.Color, lines.Horizontal.Color = grid, grid
-	p.Add(shade(c.Faults), lines)
+	p.Title.Padding += vg.Length(c.LanesHeight())
+	p.Add(shade(c.Shaded), lines, lanes{c})
 	for _, s := range c.Series {
 		drawn := plotterOf(s)
 		p.Add(drawn)
@@ -60,10 +61,14 @@ func ofChart(c *chart.Chart) Plot {
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = c.X.Min, c.X.Max, c.Y.Min, c.Y.Max
 	inset := func(dc draw.Canvas) {
 		dc = draw.Crop(dc, 4, -8, 3, -4)
+		if len(c.Lanes) > 0 { // narrow tick labels leave too little room for the names of the lanes
+			dc = draw.Crop(dc, max(0, laneNameWidth-p.DataCanvas(dc).Min.X), 0, 0, 0)
+		}
 		p.Legend.XOffs = p.DataCanvas(dc).Size().X - legendSlack*p.Legend.Rectangle(dc).Size().X
 		p.Draw(dc)
 	}
-	return Plot{Name: c.Name, Title: c.Title, Caption: c.Caption, width: width, height: chart.Height, draw: inset}
+	height := vg.Length(chart.Height + c.LanesHeight())
+	return Plot{Name: c.Name, Title: c.Title, Caption: c.Caption, width: width, height: height, draw: inset}
 }
 
 // seriesPlotter draws a series and its sample in the legend.
@@ -165,10 +170,38 @@ func (d dots) ink(c draw.Canvas, path vg.Path) {
 type shade []chart.Range
 
 // Plot implements [plot.Plotter].
-func (s shade) Plot(c draw.Canvas, p *plot.Plot) {
-	for _, i := range s {
-		a := c.X(math.Max(0, p.X.Norm(i.Min)))
-		b := max(c.X(math.Min(1, p.X.Norm(i.Max))), a+1)
-		c.FillPolygon(band, []vg.Point{{X: a, Y: c.Min.Y}, {X: b, Y: c.Min.Y}, {X: b, Y: c.Max.Y}, {X: a, Y: c.Max.Y}})
+func (s shade) Plot(c draw.Canvas, p *plot.Plot) { fillBars(c, p, s, c.Min.Y, c.Max.Y, band) }
+
+// laneNameWidth is the room to the left of the data that the longest name of a lane needs.
+const laneNameWidth = 42
+
+// lanes draws the lanes of a chart between its title and its data.
+type lanes struct{ *chart.Chart }
+
+// Plot implements [plot.Plotter].
+func (l lanes) Plot(c draw.Canvas, p *plot.Plot) {
+	label := p.Y.Tick.Label
+	label.XAlign, label.YAlign = draw.XRight, draw.YCenter
+	for i, lane := range l.Lanes {
+		upper := c.Max.Y + vg.Length(l.LanesHeight()-float64(i)*chart.LaneHeight)
+		middle := upper - chart.BarHeight/2
+		c.FillText(label, vg.Point{X: c.Min.X - 4, Y: middle + 1}, lane.Name)
+		c.StrokeLine2(draw.LineStyle{Color: grid, Width: 0.25}, c.Min.X, middle, c.Max.X, middle)
+		fillBars(c, p, lane.Active, upper-chart.BarHeight, upper, inks[string(lane.Color)])
+	}
+}
+
+// fillBars draws a rectangle for each interval of time, as one path.
+func fillBars(c draw.Canvas, p *plot.Plot, times []chart.Range, lower, upper vg.Length, fill color.Color) {
+	var path vg.Path
+	for _, t := range times {
+		from := c.X(math.Max(0, p.X.Norm(t.Min)))
+		to := max(c.X(math.Min(1, p.X.Norm(t.Max))), from+1) // an instant is visible too
+		bar := vg.Rectangle{Min: vg.Point{X: from, Y: lower}, Max: vg.Point{X: to, Y: upper}}
+		path = append(path, bar.Path()...)
+	}
+	if len(path) > 0 {
+		c.SetColor(fill)
+		c.Fill(path)
 	}
 }

@@ -43,6 +43,15 @@ var (
 var themed = map[color.NRGBA]string{
 	ink: "--fg", muted: "--muted", grid: "--line", paper: "--bg", band: "--band", good: "--ok", bad: "--bad",
 	warn: "--warn", blue: "--link", purple: "--purple", kept: "--hold", over: "--over",
+
+	// The families of faults have the color-blind-safe palette of Okabe and Ito.
+	rgb(0x00, 0x72, 0xb2): "--family-partition",
+	rgb(0xcc, 0x79, 0xa7): "--family-failover",
+	rgb(0x00, 0x9e, 0x73): "--family-clock",
+	rgb(0xe6, 0x9f, 0x00): "--family-pause",
+	rgb(0xd5, 0x5e, 0x00): "--family-kill",
+	rgb(0x56, 0xb4, 0xe9): "--family-slow",
+	rgb(0x7f, 0x7f, 0x7f): "--family-other",
 }
 
 func rgb(r, g, b uint8) color.NRGBA { return color.NRGBA{R: r, G: g, B: b, A: 255} }

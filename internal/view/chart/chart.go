@@ -5,16 +5,14 @@
 package chart
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// The size of a chart in points.
+// The size of a chart in points, without its lanes.
 const (
 	Width  = 480
 	Height = 220
@@ -32,8 +30,9 @@ type Chart struct {
 	// Logarithmic and Ticks describe the y axis.
 	Logarithmic bool
 	Ticks       func(low, high float64) []Tick
-	// Faults are the times at which any fault was active. They are shaded.
-	Faults []Range
+	// Lanes are drawn above the data. Shaded are the times at which any fault was active, if there are only a few.
+	Lanes  []Lane
+	Shaded []Range
 	Series []Series
 
 	duration float64 // of the run, in seconds
@@ -115,12 +114,7 @@ func newChart(gathered *facts.Facts, name, title, unit, caption string) *Chart {
 	c := &Chart{Name: name, Title: title, Unit: unit, Caption: caption, Ticks: RoundTicks}
 	c.duration = seconds(gathered.End)
 	c.X.Max = math.Max(c.duration, 1e-6)
-	for _, i := range faultIntervals(gathered) {
-		c.Faults = append(c.Faults, Range{seconds(i.From), seconds(i.To)})
-	}
-	if words := faultsIn(gathered); words != "" {
-		c.Caption += " Shaded: " + words + "."
-	}
+	c.addFaults(gathered.Faults)
 	return c
 }
 
@@ -179,40 +173,34 @@ func (c *Chart) line(xys []Point, name string, color Color, steps bool) {
 	c.lines++
 }
 
-// level adds a horizontal line.
-func (c *Chart) level(y float64, name string, color Color) {
-	c.line([]Point{{0, y}, {c.duration, y}}, name, color, false)
-}
-
-// faultIntervals returns the merged intervals in which any fault was active, in ascending order.
-func faultIntervals(f *facts.Facts) []facts.Interval {
-	var all []facts.Interval
-	for _, x := range f.Faults {
-		all = append(all, facts.Interval{From: x.Start, To: x.Stop})
-	}
-	slices.SortFunc(all, func(a, b facts.Interval) int { return cmp.Compare(a.From, b.From) })
-	var out []facts.Interval
-	for _, i := range all {
-		if n := len(out); n > 0 && i.From <= out[n-1].To {
-			out[n-1].To = max(out[n-1].To, i.To)
-			continue
+// simplified keeps the first, lowest, highest and last point of each column that a reader can distinguish. A
+// drifting clock has a point for every command.
+func (c *Chart) simplified(xys []Point) []Point {
+	const columns = 240
+	column := func(p Point) int { return int(c.X.fraction(p.X) * columns) }
+	var out []Point
+	for first := 0; first < len(xys); {
+		low, high, last := first, first, first
+		for last+1 < len(xys) && column(xys[last+1]) == column(xys[first]) {
+			last++
+			if xys[last].Y < xys[low].Y {
+				low = last
+			}
+			if xys[last].Y > xys[high].Y {
+				high = last
+			}
 		}
-		out = append(out, i)
+		for _, i := range slices.Compact([]int{first, min(low, high), max(low, high), last}) {
+			out = append(out, xys[i])
+		}
+		first = last + 1
 	}
 	return out
 }
 
-// faultsIn names the faults for a caption.
-func faultsIn(f *facts.Facts) string {
-	var words []string
-	for i, x := range f.Faults {
-		if i == 4 {
-			words = append(words, fmt.Sprintf("and %d more", len(f.Faults)-i))
-			break
-		}
-		words = append(words, x.String())
-	}
-	return strings.Join(words, "; ")
+// level adds a horizontal line.
+func (c *Chart) level(y float64, name string, color Color) {
+	c.line([]Point{{0, y}, {c.duration, y}}, name, color, false)
 }
 
 func seconds(ns int64) float64 { return float64(ns) / 1e9 }

@@ -199,7 +199,7 @@ func clocks(gathered *facts.Facts) *Chart {
 			break
 		}
 		xys := append(by[n], Point{X: seconds(gathered.End), Y: by[n][len(by[n])-1].Y})
-		c.line(xys, short(n), colors[i%len(colors)], true)
+		c.line(c.simplified(xys), short(n), colors[i%len(colors)], true)
 	}
 	room := math.Max((high-low)*0.1, 1e-2)
 	return c.withRange(low-room, high+room*3)

@@ -28,12 +28,19 @@ const (
 // and the font.
 func (c *Chart) SVG() string {
 	s := &svg{}
-	fmt.Fprintf(s, `<svg viewBox="0 0 %d %d" role="img" aria-label="%s">`, Width, Height, html.EscapeString(c.Title))
-	s.text(Point{Width / 2, 9}, c.Title, titleSize, ink, centered+` font-weight="bold"`)
-	for _, fault := range c.Faults {
-		from := c.x(fault.Min)
-		to := max(c.x(fault.Max), from+1) // an instant is visible too
-		s.fill(polyline(Point{from, top}, Point{to, top}, Point{to, bottom}, Point{from, bottom}), band)
+	// The lanes and the title extend the drawing upwards, so the data has the same coordinates in every chart.
+	rise := c.LanesHeight()
+	fmt.Fprintf(s, `<svg viewBox="0 %g %d %g" role="img" aria-label="%s">`,
+		0-rise, Width, Height+rise, html.EscapeString(c.Title))
+	s.text(Point{Width / 2, 9 - rise}, c.Title, titleSize, ink, centered+` font-weight="bold"`)
+	for i, lane := range c.Lanes {
+		y := top - rise + float64(i)*LaneHeight
+		s.text(Point{left - 4, y + BarHeight/2}, lane.Name, tickSize, muted, ` text-anchor="end"`)
+		s.stroke(polyline(Point{left, y + BarHeight/2}, Point{right, y + BarHeight/2}), grid, 0.25, nil)
+		s.fill(c.bars(lane.Active, y, y+BarHeight), lane.Color)
+	}
+	if len(c.Shaded) > 0 {
+		s.fill(c.bars(c.Shaded, top, bottom), band)
 	}
 	c.drawAxes(s)
 	for _, series := range c.Series {
@@ -46,6 +53,17 @@ func (c *Chart) SVG() string {
 	c.drawLegend(s)
 	s.WriteString("</svg>")
 	return s.String()
+}
+
+// bars returns the path data of a rectangle for each interval of time.
+func (c *Chart) bars(times []Range, upper, lower float64) string {
+	var path strings.Builder
+	for _, t := range times {
+		from := c.x(t.Min)
+		to := max(c.x(t.Max), from+1) // an instant is visible too
+		path.WriteString(polyline(Point{from, upper}, Point{to, upper}, Point{to, lower}, Point{from, lower}))
+	}
+	return path.String()
 }
 
 // x and y convert a value to a position. A value beyond the range is drawn on the edge.

@@ -39,8 +39,12 @@ func TestSVG(t *testing.T) {
 			`d="M259.1 22.4L264.9 22.4L262.0 16.9" fill="var(--bad)"`,
 		},
 		"a fault that outlasts the run": {
-			func(c *Chart) { c.Faults = []Range{{5, 1e9}} },
+			func(c *Chart) { c.Shaded = []Range{{5, 1e9}} },
 			`d="M262.0 20.0L468.0 20.0L468.0 188.0L262.0 188.0" fill="var(--band)"`,
+		},
+		"a lane lies above the data": {
+			func(c *Chart) { c.Lanes = []Lane{{Name: "kill", Color: bad, Active: []Range{{0, 5}}}} },
+			`d="M56.0 8.0L262.0 8.0L262.0 14.0L56.0 14.0" fill="var(--bad)"`,
 		},
 		"markup in a name": {
 			func(c *Chart) { c.level(1, "</text>", good) },

@@ -4,28 +4,34 @@
 const Chart = (() => {
   const AXIS = 26, CLIENT = 50, NODE = 46, STORAGE = 40, FAULT = 22;
   const PAD = 10; // beside the first and the last instant, so that their marks are whole
+  const FEW_FAULTS = 8; // up to this many faults are tinted wherever they are drawn
 
-  // layout gives every lane and every row of faults its place.
+  // layout gives every lane its place: first the families of faults.
   function layout(m, narrow) {
     const rows = [];
     let y = AXIS + 4;
-    const faults = Logic.packed(m.data.faults, 8);
-    const faultTop = y;
-    y += faults.count * FAULT + (faults.count ? 6 : 0);
+    const families = m.families.map((family) => {
+      const lane = { ...family, y, h: family.rows.length * FAULT };
+      y += lane.h;
+      return lane;
+    });
+    if (families.length > 0) y += 6;
     const label = narrow ? 15 : 0;
     m.lanes.forEach((l, i) => {
       const h = (l.kind === "client" ? CLIENT : l.kind === "node" ? NODE : STORAGE) + label;
       rows.push({ lane: i, y, h, top: y + label });
       y += h;
     });
-    return { rows, height: y + 8, faultTop, faultRow: faults.row, gutter: narrow ? 0 : 118, pad: PAD, narrow };
+    return { rows, height: y + 8, families, gutter: narrow ? 0 : 118, pad: PAD, narrow };
   }
 
-  function palette(root) {
+  function palette(root, m) {
     const style = getComputedStyle(root);
     const c = {};
-    for (const name of ["bg", "fg", "muted", "line", "edge", "panel", "link", "bad", "bad-bg", "warn", "hold", "hold-ink", "lease", "over", "over-ink", "both", "both-ink", "wait", "pause", "fault", "c0", "c1", "c2", "c3", "c4", "c5", "c6", "c7"])
+    for (const name of ["bg", "fg", "muted", "line", "edge", "panel", "link", "bad", "bad-bg", "warn", "hold", "hold-ink", "lease", "over", "over-ink", "both", "both-ink", "wait", "pause", "c0", "c1", "c2", "c3", "c4", "c5", "c6", "c7"])
       c[name] = style.getPropertyValue("--" + name).trim();
+    c.families = {};
+    for (const { name } of m.families) c.families[name] = style.getPropertyValue("--family-" + name).trim();
     return c;
   }
 
@@ -43,7 +49,7 @@ const Chart = (() => {
     text(s, x, y, width, colour) {
       if (width < 14) return;
       const w = Logic.clip(s, width, (v) => this.ctx.measureText(v).width);
-      if (w === "") return;
+      if (w === "" || (w !== s && w.length < 4)) return; // a letter or two only puzzles
       this.ctx.fillStyle = colour;
       this.ctx.fillText(w, x, y);
     }
@@ -109,32 +115,36 @@ const Chart = (() => {
       }
     }
 
-    // bands draws each fault as a bar with its words, and as a tint over the
-    // lanes that it hits.
+    // bands draws the lane of each family of faults.
     bands() {
-      const { ctx, c, m, lay } = this;
-      m.data.faults.forEach((f, k) => {
-        if (f.to < this.view.from || f.from > this.view.to) return;
-        const a = this.clipX(f.from), w = Math.max(this.clipX(f.to) - a, 2);
-        const y = lay.faultTop + lay.faultRow[k] * FAULT;
-        ctx.globalAlpha = 0.28;
-        ctx.fillStyle = c.fault;
-        ctx.fillRect(a, y, w, FAULT - 3);
-        ctx.globalAlpha = 0.13;
-        for (const lane of f.lanes) { const r = lay.rows[lane]; ctx.fillRect(a, r.y, w, r.h - 1); }
-        ctx.globalAlpha = 1;
-        ctx.fillRect(a, y, 3, FAULT - 3);
-        // The words may run on behind a short bar, up to the next one in the row.
-        const next = m.data.faults.find((_, j) => j > k && lay.faultRow[j] === lay.faultRow[k]);
-        const free = (next ? this.clipX(next.from) : this.width) - a;
-        const room = Math.max(w, w < 140 ? Math.min(260, free) : w);
-        this.text(f.fault + ": " + f.what, a + 7, y + FAULT / 2 - 1, room - 10, c.fg);
-        for (const lane of f.lanes) {
-          const r = lay.rows[lane];
-          ctx.fillRect(a, r.y, 1, r.h - 1);
-          if (f.stopped) ctx.fillRect(a + w - 1, r.y, 1, r.h - 1);
-        }
-      });
+      for (const family of this.lay.families) {
+        family.rows.forEach((faults, r) => {
+          this.spans(faults, (f, x, w) => this.band(f, x, family.y + r * FAULT, Math.max(w, 2)));
+        });
+      }
+    }
+
+    // band draws a fault as a bar with its words, and as a tint over the lanes
+    // that it hits. The tints of narrow bars would only hide the holds.
+    band(f, x, y, w) {
+      const { ctx, c, lay } = this;
+      const isWide = w >= 24;
+      const rows = isWide || this.m.data.faults.length <= FEW_FAULTS ? f.lanes.map((lane) => lay.rows[lane]) : [];
+      ctx.fillStyle = c.families[f.family];
+      ctx.globalAlpha = isWide ? 0.35 : 1;
+      ctx.fillRect(x, y, w, FAULT - 3);
+      ctx.globalAlpha = 0.1;
+      for (const r of rows) ctx.fillRect(x, r.y, w, r.h - 1);
+      ctx.globalAlpha = 1;
+      ctx.fillRect(x, y, Math.min(w, 3), FAULT - 3);
+      for (const r of rows) {
+        ctx.fillRect(x, r.y, 1, r.h - 1);
+        if (f.stopped) ctx.fillRect(x + w - 1, r.y, 1, r.h - 1);
+      }
+      // The words may run on behind a short bar, up to the next one in the row.
+      const start = x + (isWide ? 7 : w + 4);
+      const room = Math.min(this.clipX(f.next), x + Math.max(w, 340)) - start - 3;
+      if (room >= 60) this.text(f.fault + ": " + f.what, start, y + FAULT / 2 - 1, room, c.fg);
     }
 
     lane(row) {
@@ -152,7 +162,10 @@ const Chart = (() => {
       this.spans(l.holds, (s, x, w) => {
         ctx.fillStyle = c.hold;
         ctx.fillRect(x, y, w, h);
-        if (w > 5) { ctx.fillStyle = c.lease; ctx.fillRect(x, y, 2, h); this.text("holding", x + 18, y + h / 2, w - 22, c["hold-ink"]); }
+        if (w > 5) { ctx.fillStyle = c.lease; ctx.fillRect(x, y, 2, h); }
+        const overlap = l.both[Logic.firstReaching(l.both, Math.max(s.from + 1, this.view.from))];
+        const room = overlap ? Math.min(w, this.clipX(overlap.from) - x) : w;
+        this.text("holding", x + 18, y + h / 2, room - 22, c["hold-ink"]);
       });
       this.spans(l.over, (s, x, w) => {
         ctx.fillStyle = c.over;
@@ -347,10 +360,9 @@ const Chart = (() => {
     // contradictions links the ops of a violation: the chosen one strongly.
     contradictions(state) {
       const { ctx, c, m, lay } = this;
-      m.data.violations.forEach((v, k) => {
-        const chosen = k === state.violation;
-        if (!chosen && k >= 40) return;
-        const points = v.ops.filter((i) => i >= 0 && i < m.n && m.lane[i] >= 0).sort((a, b) => m.T[a] - m.T[b] || a - b).map((i) => ({ i, x: this.x(m.T[i]), y: lay.rows[m.lane[i]].top + (m.lanes[m.lane[i]].kind === "client" ? 21 : 18) }));
+      [...m.data.violations.slice(0, 40).map((v) => v.ops), state.linked].forEach((ops, k, all) => {
+        const chosen = k === all.length - 1;
+        const points = ops.filter((i) => i >= 0 && i < m.n && m.lane[i] >= 0).sort((a, b) => m.T[a] - m.T[b] || a - b).map((i) => ({ i, x: this.x(m.T[i]), y: lay.rows[m.lane[i]].top + (m.lanes[m.lane[i]].kind === "client" ? 21 : 18) }));
         if (points.length === 0) return;
         ctx.globalAlpha = chosen ? 1 : 0.55;
         ctx.strokeStyle = c.bad;
@@ -397,7 +409,11 @@ const Chart = (() => {
         ctx.fillRect(0, this.offset, lay.gutter, this.height);
         ctx.fillStyle = c.edge;
         ctx.fillRect(lay.gutter - 1, this.offset, 1, this.height);
-        if (m.data.faults.length) this.text("faults", 8, lay.faultTop + 9, lay.gutter - 12, c.muted);
+        for (const family of lay.families) {
+          ctx.fillStyle = c.families[family.name];
+          ctx.fillRect(8, family.y, 4, family.h - 3);
+          this.text(family.name, 18, family.y + FAULT / 2 - 1, lay.gutter - 22, c.fg);
+        }
       }
       for (const row of lay.rows) {
         if (!this.seen(row)) continue;
@@ -424,12 +440,15 @@ const Chart = (() => {
     ctx.fillStyle = c.panel;
     ctx.fillRect(0, 0, width, height);
     const x = (t) => (t / Math.max(m.end, 1)) * width;
-    ctx.globalAlpha = 0.3;
-    ctx.fillStyle = c.fault;
-    for (const f of m.data.faults) ctx.fillRect(x(f.from), 0, Math.max(1, x(f.to) - x(f.from)), height);
-    ctx.globalAlpha = 1;
+    const stripe = 2, faultsTop = height - stripe * m.families.length;
+    m.families.forEach((family, k) => {
+      ctx.fillStyle = c.families[family.name];
+      for (const f of family.rows.flat()) {
+        ctx.fillRect(x(f.from), faultsTop + k * stripe, Math.max(1, x(f.to) - x(f.from)), stripe);
+      }
+    });
     const clients = m.lanes.filter((l) => l.kind === "client");
-    const each = (height - 8) / Math.max(1, clients.length);
+    const each = (faultsTop - 6) / Math.max(1, clients.length);
     clients.forEach((l, k) => {
       for (const [list, colour] of [[l.holds, c.lease], [l.over, c.bad], [l.both, c.bad]]) {
         ctx.fillStyle = colour;
@@ -443,7 +462,7 @@ const Chart = (() => {
       }
     });
     ctx.fillStyle = c.bad;
-    for (const v of m.data.violations) for (const i of v.ops) if (i >= 0 && i < m.n) { const p = x(m.T[i]); ctx.beginPath(); ctx.moveTo(p - 4, 0); ctx.lineTo(p + 4, 0); ctx.lineTo(p, 6); ctx.fill(); }
+    for (const v of [...m.data.violations, ...(m.data.incidents || [])]) for (const i of v.ops) if (i >= 0 && i < m.n) { const p = x(m.T[i]); ctx.beginPath(); ctx.moveTo(p - 4, 0); ctx.lineTo(p + 4, 0); ctx.lineTo(p, 6); ctx.fill(); }
     return canvas;
   }
 

@@ -56,6 +56,7 @@ const Logic = (() => {
     data.both.forEach(([c, from, length]) => m.lanes[c].both.push({ from, to: from + length }));
     m.lanes.forEach((l) => { if (l.kind === "node") trackNode(m, l); });
     data.faults.forEach((f, k) => strike(m, f, k));
+    m.families = data.families.map((name) => ({ name, rows: faultRows(data.faults.filter((f) => f.family === name)) }));
     m.lanes.forEach((l) => ["waits", "holds", "over", "both", "lease", "pauses", "owners", "down"].forEach((k) => l[k] && seal(l[k])));
     link(m);
     return m;
@@ -109,6 +110,20 @@ const Logic = (() => {
       if (l.kind === "node" && (f.fault === "kill" || f.fault === "stall" || (f.fault === "failover" && f.on[0] === l.name)))
         l.down.push({ from: f.from, to: f.to, fault: k, words: f.fault === "stall" ? "stalled" : "down" });
     });
+  }
+
+  // faultRows divides the faults of one family into the rows of its lane. Each
+  // fault notes when the next one in its row starts.
+  function faultRows(faults) {
+    const mostRows = 3;
+    faults.sort((a, b) => a.from - b.from);
+    const { row, count } = packed(faults, mostRows);
+    const rows = Array.from({ length: count }, (_, r) => faults.filter((_, k) => row[k] === r));
+    for (const list of rows) {
+      seal(list);
+      list.forEach((f, k) => { f.next = k + 1 < list.length ? list[k + 1].from : Infinity; });
+    }
+    return rows;
   }
 
   // seal sorts intervals and notes for each how far any before it reaches, so
@@ -313,9 +328,9 @@ const Logic = (() => {
     return events[Math.min(Math.max(at + by, 0), events.length - 1)];
   }
 
-  // place reads the address: "#op-12" and "#violation-2".
+  // place reads the address: "#op-12", "#violation-2" and "#cause-1".
   function place(hash) {
-    const found = /^#(op|violation)-(\d{1,9})$/.exec(hash || "");
+    const found = /^#(op|violation|cause)-(\d{1,9})$/.exec(hash || "");
     return found ? { what: found[1], number: Number(found[2]) } : null;
   }
 

@@ -24,6 +24,23 @@
     copy.addEventListener("click", () => navigator.clipboard.writeText($("repeat").textContent).then(() => { copy.textContent = "Copied"; }));
   }
 
+  // The first screen of each cause. The page comes with the first in place, and the others in templates.
+  const screenIn = (parent) => [".subject", "h1", ".first"].map((part) => parent.querySelector(part));
+  const screens = [document, ...[...document.querySelectorAll("#causes template")].map((t) => t.content)].map(screenIn);
+  let shownCause = 0;
+  function showScreen(k) {
+    if (!screens[k] || k === shownCause) return;
+    screens[shownCause].forEach((part, i) => part.replaceWith(screens[k][i]));
+    shownCause = k;
+    document.querySelectorAll("#causes tbody tr").forEach((row, i) => { row.ariaCurrent = i === k ? "true" : null; });
+  }
+  function followCause() {
+    const at = Logic.place(location.hash);
+    if (at && at.what === "cause") showScreen(at.number - 1);
+  }
+  window.addEventListener("hashchange", followCause);
+  followCause();
+
   const source = $("data");
   if (!source) return;
   const m = Logic.decode(JSON.parse(source.textContent));
@@ -31,7 +48,7 @@
   m.data.events = null; // kept as m.rows
   const box = $("lanes"), canvas = $("canvas"), strip = $("overview"), tip = $("tip"), detail = $("detail");
   const ctx = canvas.getContext("2d"), stripCtx = strip.getContext("2d");
-  const state = { view: { from: 0, to: m.end }, op: -1, hover: -1, lane: -1, violation: m.data.violations.length ? 0 : -1, messages: true };
+  const state = { view: { from: 0, to: m.end }, op: -1, hover: -1, lane: -1, violation: -1, linked: [], messages: true };
   let lay, colours, width = 0, height = 0, pending = false, focused = false, back = null;
 
   function resize() {
@@ -60,7 +77,7 @@
     $("out").disabled = $("fit").disabled = span >= m.end;
   }
   function redraw() { if (!pending) { pending = true; requestAnimationFrame(draw); } }
-  repaint = (all) => { if (all) { colours = Chart.palette(root); back = null; } redraw(); };
+  repaint = (all) => { if (all) { colours = Chart.palette(root, m); back = null; } redraw(); };
 
   function show(view) { state.view = view; redraw(); }
   const middle = () => (state.view.from + state.view.to) / 2;
@@ -109,6 +126,7 @@
     const v = m.data.violations[k];
     if (!v) return;
     state.violation = k;
+    state.linked = v.ops;
     $("violations").open = true;
     const ts = v.ops.filter((i) => i >= 0 && i < m.n).map((i) => m.T[i]);
     if (ts.length) show(Logic.around(Math.min(...ts), Math.max(...ts), m.ttl, m.end));
@@ -117,11 +135,21 @@
     if (opts.address !== false) history.replaceState(null, "", "#violation-" + (k + 1));
     $("said").textContent = "Violation " + (k + 1) + " of " + m.data.violations.length + ": " + v.text;
   }
-  let visited = false;
+
+  // showIncident moves the timeline to the incident of a cause, and links its ops.
+  function showIncident(k) {
+    const incident = (m.data.incidents || [])[k];
+    if (!incident) return;
+    state.violation = -1;
+    state.linked = incident.ops;
+    choose(-1);
+    showFocus(incident.focus);
+  }
+  function showFocus([from, to] = [0, m.end]) { show(Logic.clamp({ from, to }, m.end)); }
+
   function nextViolation(by) {
     const n = m.data.violations.length;
-    if (n) accuse(state.violation < 0 || !visited ? (by > 0 ? 0 : n - 1) : (state.violation + by + n) % n);
-    visited = true;
+    if (n) accuse(state.violation < 0 ? (by > 0 ? 0 : n - 1) : (state.violation + by + n) % n);
   }
 
   // What lies under a point: an event close by, else a stretch of the lane.
@@ -149,11 +177,20 @@
     for (const f of m.data.faults) if (f.lanes.includes(lane) && f.from <= t && f.to > t) words.push("fault " + f.fault + ": " + f.what);
     return words;
   }
+  // faultsUnder describes the faults at a point in the lane of a family, after that family's name.
+  function faultsUnder({ x, y }) {
+    const family = lay.families.find((lane) => y >= lane.y && y < lane.y + lane.h);
+    if (!family || x < lay.gutter) return [];
+    const t = timeAt(x), slack = 2 * perPixel();
+    const words = family.rows.flat().filter((f) => f.from - slack <= t && t <= f.to + slack)
+      .map((f) => f.what + ", " + Logic.time(f.from) + " to " + Logic.time(f.to));
+    return words.length > 0 ? [family.name, ...words] : [];
+  }
   function hover(event) {
     const at = event && point(event);
     const hit = at && at.y > canvas.offsetTop + Chart.AXIS ? under(at.x, at.y) : { lane: -1, op: -1 };
     state.hover = hit.op;
-    const lines = [];
+    const lines = at ? faultsUnder(at) : [];
     if (hit.op >= 0) lines.push(Logic.sentence(m, hit.op));
     if (hit.lane >= 0) { if (at.x >= lay.gutter) lines.push(...stretches(hit.lane, timeAt(at.x))); if (at.x < lay.gutter || lines.length) lines.unshift(m.lanes[hit.lane].name + (m.lanes[hit.lane].key ? " " + m.lanes[hit.lane].key : "")); }
     tip.hidden = lines.length === 0;
@@ -236,7 +273,7 @@
       "-": () => show(Logic.zoom(state.view, 2, focusTime(), m.end)), 0: () => show({ from: 0, to: m.end }),
       Home: () => show(Logic.pan(state.view, -m.end, m.end)), End: () => show(Logic.pan(state.view, m.end, m.end)),
       n: () => nextViolation(1), p: () => nextViolation(-1),
-      Escape: () => { state.violation = -1; choose(-1); history.replaceState(null, "", "#diagram"); },
+      Escape: () => { state.violation = -1; state.linked = []; choose(-1); history.replaceState(null, "", "#diagram"); },
     };
     if (!acts[e.key]) return;
     e.preventDefault();
@@ -265,12 +302,14 @@
   // The address. A link to an op shows it close by.
   function follow() {
     const at = Logic.place(location.hash);
-    if (!at) return false;
+    if (!at) return;
     if (at.what === "op" && at.number < m.n) { choose(at.number, { near: true, address: false }); $("diagram").scrollIntoView(); }
     if (at.what === "violation" && at.number >= 1) accuse(at.number - 1, { address: false });
-    return true;
+    if (at.what === "cause") showIncident(at.number - 1);
   }
   window.addEventListener("hashchange", follow);
+  // A click on the cause that the address names already must return to its incident too.
+  document.querySelectorAll("#causes a").forEach((a, k) => a.addEventListener("click", () => showIncident(k)));
   document.querySelectorAll("a.see").forEach((a) => a.addEventListener("click", (e) => {
     e.preventDefault();
     accuse(Number(a.dataset.violation));
@@ -306,7 +345,7 @@
   button("forward", () => { pages.push(Number($("forward").dataset.next)); list(); });
   button("back", () => { pages.pop(); list(); });
 
-  colours = Chart.palette(root);
+  colours = Chart.palette(root, m);
   $("live").hidden = false;
   resize();
   new ResizeObserver(() => { if (box.clientWidth !== width) { resize(); redraw(); } }).observe(box);
@@ -314,7 +353,9 @@
   // The canvas sticks while the page scrolls: what it shows follows.
   window.addEventListener("scroll", () => { if (lay.height > height) redraw(); }, { passive: true });
   detail.replaceChildren(hint());
-  if (!follow() && m.data.focus) show(Logic.clamp({ from: m.data.focus[0], to: m.data.focus[1] }, m.end));
+  showFocus(m.data.focus);
+  showIncident(0);
+  follow();
   draw();
   performance.mark("drawn");
   document.body.dataset.ready = "yes";

@@ -1,0 +1,130 @@
+// Package incident selects what a report shows of each cause: one violation, and the effects of that violation. A
+// long run has many of both, and the words and pictures of a report must all describe the same ones.
+package incident
+
+import (
+	"math"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+)
+
+// Incident is the representative violation of a cause, with its effects.
+type Incident struct {
+	Cause judge.Cause
+	// Effects have one violation each. The gravest check comes first.
+	Effects []checker.Result
+}
+
+// All returns an incident for each cause of a run, in the order of reports: most severe first, and among equals the
+// unexpected ones first.
+func All(r judge.Run) []Incident {
+	isUnexpected := func(c checker.Result) bool { return !judge.Met(c, r.Expected) }
+	expected := slices.DeleteFunc(judge.Violated(r.Checks), isUnexpected)
+	causes := slices.Concat(judge.Causes(r), judge.Causes(judge.Run{Checks: expected}))
+	slices.SortStableFunc(causes, func(a, b judge.Cause) int { return a.Severity().Compare(b.Severity()) })
+	var all []Incident
+	for _, c := range causes {
+		all = append(all, Incident{Cause: c, Effects: effectsOf(c, r.Checks)})
+	}
+	return all
+}
+
+// First returns the most severe incident that has events to draw, if there is one.
+func First(results []checker.Result) (Incident, bool) {
+	for _, x := range All(judge.Run{Checks: results}) {
+		if len(x.Cause.Found.Ops) > 0 {
+			return x, true
+		}
+	}
+	return Incident{}, false
+}
+
+// Drawn returns the results from which to draw a run. A picture selects the [First] incident of its results, and does
+// not know what the scenario expects. If that is not the incident that the run's words begin with, only the latter
+// remains.
+func Drawn(r judge.Run) []checker.Result {
+	all := All(r)
+	if len(all) == 0 || len(all[0].Cause.Found.Ops) == 0 {
+		return r.Checks
+	}
+	if first, _ := First(r.Checks); slices.Equal(first.Cause.Found.Ops, all[0].Cause.Found.Ops) {
+		return r.Checks
+	}
+	return all[0].Results()
+}
+
+// Results returns the violations of the incident as results of checks, starting with the cause.
+func (x Incident) Results() []checker.Result {
+	cause := checker.Result{
+		Name: x.Cause.Check, Kind: x.Cause.Kind, Applies: true, Verdict: checker.Violation,
+		Violations: []checker.Found{x.Cause.Found},
+	}
+	return append([]checker.Result{cause}, x.Effects...)
+}
+
+// effectsOf returns, for each effect of a cause, the violation that belongs to the cause's representative.
+func effectsOf(c judge.Cause, results []checker.Result) []checker.Result {
+	var effects []checker.Result
+	during := extentOf(c.Found)
+	during.first = onset(c.Found)
+	isOnly := Count(c, results) == 1
+	for _, effect := range judge.Violated(c.LedTo) {
+		candidates := append([]checker.Found{judge.Representative(effect)}, effect.Violations...)
+		i := slices.IndexFunc(candidates, func(v checker.Found) bool { return during.overlaps(extentOf(v)) })
+		if i < 0 && isOnly { // an effect may begin later, as a wait behind a key that was left
+			i = slices.IndexFunc(candidates, func(v checker.Found) bool { return extentOf(v).first > during.last })
+		}
+		if i < 0 {
+			continue
+		}
+		v := candidates[i]
+		if len(effect.Violations) > 0 {
+			effect.Kind, effect.Violations = v.Kind, []checker.Found{v}
+		}
+		effects = append(effects, effect)
+		if effect.Name == checks.Exclusion && len(v.Ops) > 0 { // the second holder may write after the first has left
+			during.last = max(during.last, slices.Max(v.Ops))
+		}
+	}
+	return effects
+}
+
+// onset returns the event at which a violation goes wrong. What has ended before is not its effect, even if it
+// involves the same hold.
+func onset(v checker.Found) int {
+	for _, role := range []checker.Role{checker.RoleLoss, checker.RoleRival, checker.RoleCommand} {
+		if i := v.Roles.Event(role); i >= 0 {
+			return i
+		}
+	}
+	return extentOf(v).first
+}
+
+// Count returns how many violations a cause has, without its effects.
+func Count(c judge.Cause, results []checker.Result) int {
+	n := 0
+	for _, r := range results {
+		for _, v := range r.Violations {
+			if r.Name == c.Check && v.Kind == c.Kind && v.Exemption == c.Found.Exemption {
+				n++
+			}
+		}
+	}
+	return max(n, 1)
+}
+
+// extent is a closed range of indices into a history's events.
+type extent struct{ first, last int }
+
+// extentOf returns the events that a violation spans. A violation without events may be anywhere.
+func extentOf(v checker.Found) extent {
+	if len(v.Ops) == 0 {
+		return extent{0, math.MaxInt}
+	}
+	return extent{slices.Min(v.Ops), slices.Max(v.Ops)}
+}
+
+func (e extent) overlaps(other extent) bool { return e.first <= other.last && other.first <= e.last }

@@ -1,0 +1,100 @@
+package page
+
+import (
+	"html/template"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/view"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/reports/ladder"
+)
+
+// firstScreen is the title of a page, its summary and its diagram.
+type firstScreen struct {
+	Summary view.Summary
+	// Ladder is the sequence diagram that stands in for a schedule, and Slim is its form for narrow screens.
+	Ladder, Slim  template.HTML
+	LadderCaption string
+}
+
+func (s *firstScreen) drawLadder(gathered *facts.Facts, results []checker.Result) {
+	if l, ok := ladder.Of(gathered, results); ok {
+		s.Ladder, s.Slim = template.HTML(l.SVG()), template.HTML(l.Slim().SVG())
+		s.LadderCaption = displayText(l.Caption())
+	}
+}
+
+// shownIncident is a row in the list of causes, with the first screen that choosing it shows.
+type shownIncident struct {
+	firstScreen
+	// Number counts from 1. Count is the number of the cause's violations.
+	Number, Count int
+	Title         string
+
+	incident.Incident
+}
+
+// incidentsOf returns the incident of each cause, without its diagram.
+func incidentsOf(r reports.Run, story reports.Story) []shownIncident {
+	var all []shownIncident
+	ofRun := summarizeRun(r, story)
+	for i, x := range incident.All(r) {
+		cause := story.Causes[i]
+		if len(x.Effects) == 0 {
+			cause.Harm = "" // it is another incident's
+		}
+		shown := shownIncident{
+			Number: i + 1, Count: incident.Count(x.Cause, r.Checks), Title: displayText(cause.Title), Incident: x,
+		}
+		shown.Summary = summarizeCause(ofRun, r, cause, i == 0)
+		all = append(all, shown)
+	}
+	return all
+}
+
+func (x *shownIncident) draw(gathered *facts.Facts) {
+	if steps := x.Cause.Found.Schedule; len(steps) > 0 {
+		x.Summary.Diagram = diagramOf(gathered, steps)
+		return
+	}
+	x.drawLadder(gathered, x.Results())
+}
+
+// ListsCauses reports whether a list of the causes adds anything to the first screen.
+func (c content) ListsCauses() bool {
+	return len(c.Incidents) > 1 || len(c.Incidents) == 1 && c.Incidents[0].Count > 1
+}
+
+// incidentLink is an incident as the timeline needs it.
+type incidentLink struct {
+	// Ops are the events to link. Focus is the interval to show, unless that is the whole run.
+	Ops   []int   `json:"ops"`
+	Focus []int64 `json:"focus,omitempty"`
+}
+
+func incidentLinks(gathered *facts.Facts, r reports.Run, incidents []shownIncident) []incidentLink {
+	var links []incidentLink
+	for i, x := range incidents {
+		results := x.Results()
+		link := incidentLink{Ops: append([]int{}, x.Cause.Found.Ops...)}
+		if harm := reports.Violated(results)[0].Violations; len(harm) > 0 {
+			link.Ops = append([]int{}, harm[0].Ops...) // the gravest violation shows both holders
+		}
+		if i == 0 {
+			results = incident.Drawn(r)
+		}
+		link.Focus = focusOf(gathered, results)
+		links = append(links, link)
+	}
+	return links
+}
+
+// focusOf returns the interval that the timeline shows for some results, or nil for the whole run.
+func focusOf(gathered *facts.Facts, results []checker.Result) []int64 {
+	if from, to, some := reports.Focus(gathered, results); some {
+		return []int64{from, to}
+	}
+	return nil
+}
