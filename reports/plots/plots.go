@@ -44,14 +44,14 @@ var themed = map[color.NRGBA]string{
 	ink: "--fg", muted: "--muted", grid: "--line", paper: "--bg", band: "--band", good: "--ok", bad: "--bad",
 	warn: "--warn", blue: "--link", purple: "--purple", kept: "--hold", over: "--over",
 
-	// The families of faults have the color-blind-safe palette of Okabe and Ito.
-	rgb(0x00, 0x72, 0xb2): "--family-partition",
+	// The families of faults have the hues of Okabe and Ito's color-blind-safe palette, darkened for contrast.
+	rgb(0x00, 0x50, 0x8f): "--family-partition",
 	rgb(0xcc, 0x79, 0xa7): "--family-failover",
-	rgb(0x00, 0x9e, 0x73): "--family-clock",
-	rgb(0xe6, 0x9f, 0x00): "--family-pause",
-	rgb(0xd5, 0x5e, 0x00): "--family-kill",
-	rgb(0x56, 0xb4, 0xe9): "--family-slow",
-	rgb(0x7f, 0x7f, 0x7f): "--family-other",
+	rgb(0x00, 0x85, 0x60): "--family-clock",
+	rgb(0xc0, 0x8a, 0x00): "--family-pause",
+	rgb(0xa3, 0x38, 0x00): "--family-kill",
+	rgb(0x3a, 0x9b, 0xd8): "--family-slow",
+	rgb(0x3d, 0x3d, 0x3d): "--family-other",
 }
 
 func rgb(r, g, b uint8) color.NRGBA { return color.NRGBA{R: r, G: g, B: b, A: 255} }

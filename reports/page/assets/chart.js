@@ -171,7 +171,8 @@ const Chart = (() => {
         ctx.fillStyle = c.over;
         ctx.fillRect(x, y, w, h);
         this.hatch(x, y, w, h, c.bad, 9, 1);
-        this.text("lease expired", x + 8, y + h / 2, w - 10, c["over-ink"]);
+        const indent = x < this.left && l.pauses.length > 0 ? 80 : 8; // "paused" may stand at the left edge too
+        this.text("lease expired", x + indent, y + h / 2, w - indent - 2, c["over-ink"]);
       });
       this.spans(l.both, (s, x, w) => {
         ctx.fillStyle = c.both;

@@ -256,6 +256,8 @@ func TestContrast(t *testing.T) {
 			{"hold-ink", "hold", 4.5}, {"over-ink", "over", 4.5}, {"both-ink", "both", 4.5},
 			{"fg", "c0", 4.5}, {"fg", "c1", 4.5}, {"fg", "c2", 4.5}, {"fg", "c3", 4.5}, {"fg", "c4", 4.5}, {"fg", "c5", 4.5}, {"fg", "c6", 4.5}, {"fg", "c7", 4.5},
 			{"lease", "bg", 3}, {"wait", "bg", 3}, {"edge", "bg", 3}, {"edge", "panel", 3}, {"pause", "bg", 3}, {"fault", "bg", 3},
+			{"family-partition", "bg", 3}, {"family-failover", "bg", 3}, {"family-clock", "bg", 3},
+			{"family-pause", "bg", 3}, {"family-kill", "bg", 3}, {"family-slow", "bg", 3}, {"family-other", "bg", 3},
 			{"bad", "band", 4.5}, {"ok", "band", 4.5}, {"muted", "band", 4.5}, {"link", "band", 4.5}, {"warn", "band", 4.5}, {"purple", "band", 4.5},
 		} {
 			got := contrast(t, theme[c.ink], theme[c.paper])

@@ -382,6 +382,17 @@ func many(ops int) *history.History {
 	return h
 }
 
+// withFaults replaces every twelfth event of a history with the start or the stop of a fault.
+func withFaults(h *history.History) *history.History {
+	kinds := []string{"pause", "cut", "kill", "clock", "delay"}
+	for i, n := 4, 0; i < len(h.Events); i, n = i+12, n+1 {
+		phase := []string{history.Start, history.Stop}[n%2]
+		fault := &history.Nemesis{ID: n/2 + 2, Fault: kinds[n/2%len(kinds)], Phase: phase, On: []string{"c1"}}
+		h.Events[i] = history.Event{T: h.Events[i].T, Nemesis: fault}
+	}
+	return h
+}
+
 func BenchmarkWrite(b *testing.B) {
 	pause, paused := realRun(b, "kleppmann-gc-pause", "basic")
 	jump, nodes := realRun(b, "kleppmann-clock-jump", "redlock")
@@ -389,7 +400,11 @@ func BenchmarkWrite(b *testing.B) {
 		name string
 		r    reports.Run
 		h    *history.History
-	}{{"gc-pause", pause, paused}, {"clock-jump", jump, nodes}, {"100000-ops", pause, many(100_000)}} {
+	}{
+		{"gc-pause", pause, paused}, {"clock-jump", jump, nodes}, {"100000-ops", pause, many(100_000)},
+		{"10000-ops-with-faults", pause, withFaults(many(10_000))},
+		{"100000-ops-with-faults", pause, withFaults(many(100_000))},
+	} {
 		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
 				b.ReportMetric(float64(len(write(b, c.r, c.h))), "bytes")

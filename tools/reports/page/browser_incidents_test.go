@@ -1,0 +1,97 @@
+//go:build integration
+
+package page_test
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/reports/ladder"
+)
+
+// With buggyLock, the scenario severalCauses shows a bug in its first 30 seconds, and losses of data at 100 s and 200 s.
+const severalCauses, buggyLock = "./testdata/incidents.yaml", "release-without-owner-check"
+
+var instant = regexp.MustCompile(`(?:at |^|to )([0-9.]+) ?s\b`)
+
+// checkTimes checks that a text has instants, and that all lie in an interval of seconds.
+func checkTimes(t *testing.T, what, text string, from, to float64) {
+	t.Helper()
+	found := instant.FindAllStringSubmatch(text, -1)
+	if len(found) == 0 {
+		t.Errorf("%s has no time: %q", what, text)
+	}
+	for _, match := range found {
+		if at, err := strconv.ParseFloat(match[1], 64); err != nil || at < from || at > to {
+			t.Errorf("%s is not within %v s to %v s: %q", what, from, to, text)
+		}
+	}
+}
+
+// showsIncident checks that the first screen and the timeline show one cause within an interval of seconds.
+func (b *tab) showsIncident(t *testing.T, cause reports.Explained, from, to float64) {
+	t.Helper()
+	inner := func(selector string) string {
+		return ask[string](b, `document.querySelector(%q).textContent`, selector)
+	}
+	checkTimes(t, "the timeline", b.drawn(), from, to)
+	for _, selector := range []string{"h1", "#causes [aria-current]"} {
+		if got := inner(selector); !strings.Contains(got, cause.Title) || !strings.Contains(got, cause.Label()) {
+			t.Errorf("%s has %q, want %q", selector, got, cause.Title)
+		}
+	}
+	if got := inner(".summary"); !strings.Contains(got, cause.Sentence) {
+		t.Errorf("the summary is %q, and the terminal prints %q", got, cause.Sentence)
+	}
+	checkTimes(t, "the diagram", inner("#story tr:has(.culprit) th"), from, to)
+	checkTimes(t, "the harm", cause.Harm+" at "+inner("#story tbody tr:last-child th"), from, to)
+}
+
+func TestChoosingACauseInABrowser(t *testing.T) {
+	r, h := realRun(t, severalCauses, buggyLock)
+	causes := reports.Tell(r, 1).Causes
+	last := len(causes)
+	link := func(number int) chromedp.Action[chromedp.Void] {
+		return chromedp.Click(chromedp.CSS(fmt.Sprintf(`#causes a[href="#cause-%d"]`, number)))
+	}
+	address := onDisk(t, r, h)
+	b := open(t)
+	b.read(address)
+	b.showsIncident(t, causes[0], 0, 30)
+	if got := strings.Fields(ask[string](b, `document.getElementById("families").innerText`)); len(got) != 5 {
+		t.Errorf("the legend of faults is %q, want partition, pause, kill and slow", got)
+	}
+
+	b.do(link(last))
+	b.showsIncident(t, causes[last-1], 85, 115)
+	b.do(chromedp.Click(chromedp.CSS("#fit")), link(last))
+	b.showsIncident(t, causes[last-1], 85, 115)
+	b.do(link(1))
+	b.showsIncident(t, causes[0], 0, 30)
+
+	b.read(fmt.Sprintf("%s#cause-%d", address, last))
+	b.showsIncident(t, causes[last-1], 85, 115)
+	b.look("dark", 375, 800)
+	b.fits("the list of causes")
+	b.picture("causes")
+}
+
+func TestSequenceDiagramShowsTheIncident(t *testing.T) {
+	r, h := realRun(t, severalCauses, buggyLock)
+	all := incident.All(r)
+	l, ok := ladder.Of(facts.Gather(h), all[len(all)-1].Results())
+	if !ok {
+		t.Fatal("there is no diagram")
+	}
+	if svg := l.SVG(); !strings.Contains(svg, "n1 killed") || strings.Contains(svg, "paused") {
+		t.Errorf("the diagram of the data loss is\n%s", svg)
+	}
+}
