@@ -29,9 +29,9 @@ func (s *firstScreen) drawLadder(gathered *facts.Facts, results []checker.Result
 // shownIncident is a row in the list of causes, with the first screen that choosing it shows.
 type shownIncident struct {
 	firstScreen
-	// Number counts from 1. Count is the number of the cause's violations.
-	Number, Count int
-	Title         string
+	// Number counts from 1.
+	Number int
+	Title  string
 
 	incident.Incident
 }
@@ -45,9 +45,8 @@ func incidentsOf(r reports.Run, story reports.Story) []shownIncident {
 		if len(x.Effects) == 0 {
 			cause.Harm = "" // it is another incident's
 		}
-		shown := shownIncident{
-			Number: i + 1, Count: incident.Count(x.Cause, r.Checks), Title: displayText(cause.Title), Incident: x,
-		}
+		x.Key = displayText(x.Key)
+		shown := shownIncident{Number: i + 1, Title: displayText(cause.Title), Incident: x}
 		shown.Summary = summarizeCause(ofRun, r, cause, i == 0)
 		all = append(all, shown)
 	}

@@ -14,6 +14,9 @@ import (
 // Incident is the representative violation of a cause, with its effects.
 type Incident struct {
 	Cause judge.Cause
+	// Key identifies the cause across runs, and Count is the number of its violations.
+	Key   string
+	Count int
 	// Effects have one violation each. The gravest check comes first.
 	Effects []checker.Result
 }
@@ -23,11 +26,24 @@ type Incident struct {
 func All(r judge.Run) []Incident {
 	isUnexpected := func(c checker.Result) bool { return !judge.Met(c, r.Expected) }
 	expected := slices.DeleteFunc(judge.Violated(r.Checks), isUnexpected)
-	causes := slices.Concat(judge.Causes(r), judge.Causes(judge.Run{Checks: expected}))
-	slices.SortStableFunc(causes, func(a, b judge.Cause) int { return a.Severity().Compare(b.Severity()) })
+	all := slices.Concat(unexpectedOf(r), unexpectedOf(judge.Run{Checks: expected}))
+	slices.SortStableFunc(all, func(a, b Incident) int { return a.Cause.Severity().Compare(b.Cause.Severity()) })
+	return all
+}
+
+// unexpectedOf returns the incidents of the causes that a run's scenario does not expect.
+func unexpectedOf(r judge.Run) []Incident {
 	var all []Incident
-	for _, c := range causes {
-		all = append(all, Incident{Cause: c, Effects: effectsOf(c, r.Checks)})
+	counted := judge.IncidentsOf(r)
+	for _, c := range judge.Causes(r) {
+		x := Incident{Cause: c, Key: c.Kind, Count: 1}
+		isShown := func(v checker.Found) bool { return v.Kind == c.Found.Kind && slices.Equal(v.Ops, c.Found.Ops) }
+		hasShown := func(group judge.Incidents) bool { return slices.ContainsFunc(group.Violations, isShown) }
+		if i := slices.IndexFunc(counted, hasShown); i >= 0 {
+			x.Key, x.Count = counted[i].Key, counted[i].Count
+		}
+		x.Effects = effectsOf(c, x.Count == 1)
+		all = append(all, x)
 	}
 	return all
 }
@@ -66,11 +82,11 @@ func (x Incident) Results() []checker.Result {
 }
 
 // effectsOf returns, for each effect of a cause, the violation that belongs to the cause's representative.
-func effectsOf(c judge.Cause, results []checker.Result) []checker.Result {
+// isOnly is true if the cause has no other violation.
+func effectsOf(c judge.Cause, isOnly bool) []checker.Result {
 	var effects []checker.Result
 	during := extentOf(c.Found)
 	during.first = onset(c.Found)
-	isOnly := Count(c, results) == 1
 	for _, effect := range judge.Violated(c.LedTo) {
 		candidates := append([]checker.Found{judge.Representative(effect)}, effect.Violations...)
 		i := slices.IndexFunc(candidates, func(v checker.Found) bool { return during.overlaps(extentOf(v)) })
@@ -101,19 +117,6 @@ func onset(v checker.Found) int {
 		}
 	}
 	return extentOf(v).first
-}
-
-// Count returns how many violations a cause has, without its effects.
-func Count(c judge.Cause, results []checker.Result) int {
-	n := 0
-	for _, r := range results {
-		for _, v := range r.Violations {
-			if r.Name == c.Check && v.Kind == c.Kind && v.Exemption == c.Found.Exemption {
-				n++
-			}
-		}
-	}
-	return max(n, 1)
 }
 
 // extent is a closed range of indices into a history's events.

@@ -328,9 +328,9 @@ const Logic = (() => {
     return events[Math.min(Math.max(at + by, 0), events.length - 1)];
   }
 
-  // place reads the address: "#op-12", "#violation-2" and "#cause-1".
+  // place reads the address: "#op-12" and "#violation-2".
   function place(hash) {
-    const found = /^#(op|violation|cause)-(\d{1,9})$/.exec(hash || "");
+    const found = /^#(op|violation)-(\d{1,9})$/.exec(hash || "");
     return found ? { what: found[1], number: Number(found[2]) } : null;
   }
 

@@ -27,19 +27,21 @@
   // The first screen of each cause. The page comes with the first in place, and the others in templates.
   const screenIn = (parent) => [".subject", "h1", ".first"].map((part) => parent.querySelector(part));
   const screens = [document, ...[...document.querySelectorAll("#causes template")].map((t) => t.content)].map(screenIn);
+  const causeRows = [...document.querySelectorAll("#causes tbody tr")];
   let shownCause = 0;
   function showScreen(k) {
     if (!screens[k] || k === shownCause) return;
     screens[shownCause].forEach((part, i) => part.replaceWith(screens[k][i]));
     shownCause = k;
-    document.querySelectorAll("#causes tbody tr").forEach((row, i) => { row.ariaCurrent = i === k ? "true" : null; });
+    causeRows.forEach((row, i) => { row.ariaCurrent = i === k ? "true" : null; });
   }
-  function followCause() {
-    const at = Logic.place(location.hash);
-    if (at && at.what === "cause") showScreen(at.number - 1);
+  // addressedCause is the index of the cause that the address names by its number or by its key, or -1.
+  function addressedCause() {
+    const isNamed = (name) => location.hash === "#cause-" + encodeURIComponent(name);
+    return causeRows.findIndex((row, k) => isNamed(k + 1) || isNamed(row.dataset.key));
   }
-  window.addEventListener("hashchange", followCause);
-  followCause();
+  window.addEventListener("hashchange", () => showScreen(addressedCause()));
+  showScreen(addressedCause());
 
   const source = $("data");
   if (!source) return;
@@ -301,11 +303,11 @@
 
   // The address. A link to an op shows it close by.
   function follow() {
+    showIncident(addressedCause());
     const at = Logic.place(location.hash);
     if (!at) return;
     if (at.what === "op" && at.number < m.n) { choose(at.number, { near: true, address: false }); $("diagram").scrollIntoView(); }
     if (at.what === "violation" && at.number >= 1) accuse(at.number - 1, { address: false });
-    if (at.what === "cause") showIncident(at.number - 1);
   }
   window.addEventListener("hashchange", follow);
   // A click on the cause that the address names already must return to its incident too.

@@ -77,7 +77,7 @@ func TestChoosingACauseInABrowser(t *testing.T) {
 	b.do(link(1))
 	b.showsIncident(t, causes[0], 0, 30)
 
-	b.read(fmt.Sprintf("%s#cause-%d", address, last))
+	b.read(fmt.Sprintf("%s#cause-%s", address, incident.All(r)[last-1].Key))
 	b.showsIncident(t, causes[last-1], 85, 115)
 	b.look("dark", 375, 800)
 	b.fits("the list of causes")
