@@ -65,10 +65,11 @@ func TestLongRunPage(t *testing.T) {
 	for tag, wanted := range map[string][]string{
 		"h1": {"FAILED Random faults found bugs in mine"},
 		"tr": {
-			"mine single 10m 90 61 % 3 of 80 no no tokens BUG 7 a key is deleted",
+			"mine single 10m 90 61 % 3 of 80 no no tokens BUG 7 deleted",
 			"other single 0s 0 0 % no writes - - not judged",
 			"kill 40 10 25 % 2",
 		},
+		"h3":  {"BUG a key is deleted"},
 		"li":  {"other: it did not start"},
 		"pre": {"holdfast run small.yaml", "name: small clients: 2", "holdfast run random-faults"},
 	} {
