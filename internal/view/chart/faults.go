@@ -41,6 +41,9 @@ func (c *Chart) LanesHeight() float64 {
 func (c *Chart) addFaults(faults []facts.Fault) {
 	byFamily := map[family.Family][]facts.Fault{}
 	for _, x := range faults {
+		if x.Fault == "crash" { // it lasts until the end, and would hide every later fault of its family
+			x.Stop = x.Start
+		}
 		f := family.Of(x.Fault)
 		byFamily[f] = append(byFamily[f], x)
 	}

@@ -27,7 +27,7 @@ func TestEachFamilyOfFaultsHasALane(t *testing.T) {
 	record(7, 5, "crash", history.Start)
 	record(8, 5, "crash", history.Stop)
 	c := newChart(facts.Gather(h), "", "", "", "")
-	const want = "[{partition --family-partition [{2 6}]} {kill --family-kill [{1 5} {7 8}]}]"
+	const want = "[{partition --family-partition [{2 6}]} {kill --family-kill [{1 5} {7 7}]}]"
 	if got := fmt.Sprint(c.Lanes); got != want || !slices.Equal(c.Shaded, []Range{{1, 6}, {7, 8}}) {
 		t.Errorf("the lanes are %s, and %v is shaded", got, c.Shaded)
 	}

@@ -133,7 +133,7 @@ const Chart = (() => {
       ctx.fillStyle = c.families[f.family];
       ctx.globalAlpha = isWide ? 0.35 : 1;
       ctx.fillRect(x, y, w, FAULT - 3);
-      ctx.globalAlpha = 0.1;
+      ctx.globalAlpha = 0.05;
       for (const r of rows) ctx.fillRect(x, r.y, w, r.h - 1);
       ctx.globalAlpha = 1;
       ctx.fillRect(x, y, Math.min(w, 3), FAULT - 3);
