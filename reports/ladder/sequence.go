@@ -369,12 +369,17 @@ func (s *sequence) nodes() {
 	}
 }
 
-// faults adds the pauses of the drawn clients, and notes for the first few other faults in the span.
+// maxNotes is how many faults other than pauses a diagram shows.
+const maxNotes = 4
+
+// faults adds the pauses of the drawn clients, and notes for the first few other faults in the span. In a run with
+// more faults, it leaves out the faults of the clients that are not drawn.
 func (s *sequence) faults() {
 	from, to := s.span()
 	notes, clients := 0, s.facts.Clients()
+	isCrowded := len(s.facts.Faults) > maxNotes
 	for _, x := range s.facts.Faults {
-		if x.Start > to || x.Stop < from || s.hitsOnlyOthers(x, clients) {
+		if x.Start > to || x.Stop < from || isCrowded && s.hitsOnlyOthers(x, clients) {
 			continue
 		}
 		if x.Fault == "pause" && len(x.On) > 0 && slices.Contains(s.lanes, x.On[0]) {
@@ -383,7 +388,7 @@ func (s *sequence) faults() {
 			continue
 		}
 		notes++
-		if notes <= 4 {
+		if notes <= maxNotes {
 			s.steps = append(s.steps, step{t: max(x.Start, from), from: serviceLane, words: x.Name() + ": " + x.What, alarm: true})
 		}
 	}
