@@ -12,7 +12,8 @@ func TestOnlyOwnDirectoriesAreRemovedAsAbandoned(t *testing.T) {
 	isOwn := map[string]bool{"holdfast-ABCD2345-1234567": true, "holdfast-checkout": false}
 	for name := range isOwn {
 		dir := filepath.Join(parent, name)
-		if err := errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, lockFile), nil, 0o600)); err != nil {
+		lock := filepath.Join(dir, lockFile)
+		if err := errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(lock, nil, 0o600)); err != nil {
 			t.Fatal(err)
 		}
 	}
