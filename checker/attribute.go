@@ -10,9 +10,6 @@ import (
 // by the state that it left behind.
 var leftBehind = []string{NoGrant, ShutOut, NoTTLKey}
 
-// losses are the faults by which a node may lose a lease.
-var losses = []string{"clock", "kill", "flush", "evict", "failover"}
-
 // attribute sets a violation's Fault to the suspects that were active or, if there are none, its
 // Earlier to those that ended before its first op but may still be the cause. Others are omitted:
 //
@@ -32,8 +29,7 @@ func (f evidence) attribute(v *Found) {
 		}
 	}
 	v.Fault = facts.InWords(active)
-	v.ClientClock = slices.ContainsFunc(active, func(x *facts.Fault) bool { return x.Fault == "client-clock" }) &&
-		!slices.ContainsFunc(f.Faults, func(x facts.Fault) bool { return slices.Contains(losses, x.Fault) })
+	v.ClientClock = slices.ContainsFunc(active, func(x *facts.Fault) bool { return x.Fault == "client-clock" })
 	if len(active) == 0 {
 		v.Earlier = facts.InWords(earlier)
 	}

@@ -71,7 +71,7 @@ type Found struct {
 	// Earlier describes faults that had ended by then but may be the cause, by delaying a
 	// request or leaving state behind. It is set only if no fault was active.
 	Earlier string `json:"earlier_fault,omitempty"`
-	// ClientClock is set if a client's clock was off, and no node had lost anything.
+	// ClientClock is set if a client's clock was off, and the servers are not responsible.
 	ClientClock bool `json:"client_clock,omitempty"`
 	// Threads is set if both holders are threads of one client.
 	Threads bool `json:"threads,omitempty"`
@@ -86,6 +86,12 @@ type Found struct {
 	Exemption string          `json:"exemption,omitempty"`
 	Title     string          `json:"title,omitempty"`
 	Fix       string          `json:"fix,omitempty"`
+	// Because is the evidence for the exemption, such as "n3 lost c1's key at 2.00s".
+	Because []string `json:"because,omitempty"`
+	// EffectOf is the key of the cause, if the violation followed from another one of the same incident.
+	EffectOf string `json:"effect_of,omitempty"`
+	// Unlisted counts the further violations of the same kind and cause that the result omits.
+	Unlisted int `json:"unlisted,omitempty"`
 	// Shown is the evidence that the violation does harm, if it was inferred
 	// from the keys on a server.
 	Shown *Shown `json:"shown,omitempty"`
@@ -183,17 +189,25 @@ func All() []Check {
 }
 
 // Judge runs every check. A malformed history is an error, and no other
-// verdict counts.
+// verdict counts. A result lists at most [MaxReported] violations.
 func Judge(h *history.History) []Result {
-	return judge(h, All())
+	_, results := JudgeInFull(h)
+	for i, r := range results {
+		results[i] = r.Shortened(firstOfEachKind(r.Violations, MaxReported))
+	}
+	return results
 }
+
+// JudgeInFull is like [Judge], but lists every violation, and returns the facts that the checks have used.
+func JudgeInFull(h *history.History) (*facts.Facts, []Result) { return judge(h, All()) }
 
 // JudgeLoad runs only the load check. The history may be that of a run in progress.
 func JudgeLoad(h *history.History) Result {
-	return judge(h, slices.DeleteFunc(All(), func(c Check) bool { return c.Name != checks.Load }))[0]
+	_, results := judge(h, slices.DeleteFunc(All(), func(c Check) bool { return c.Name != checks.Load }))
+	return results[0]
 }
 
-func judge(h *history.History, all []Check) []Result {
+func judge(h *history.History, all []Check) (*facts.Facts, []Result) {
 	f, failed := gather(h)
 	results := slices.Grow([]Result(nil), len(all))
 	for _, c := range all {
@@ -206,7 +220,7 @@ func judge(h *history.History, all []Check) []Result {
 			break
 		}
 	}
-	return results
+	return f, results
 }
 
 // gather is like [facts.Gather] but returns a panic as a reason. The history may be malformed in a

@@ -2,11 +2,41 @@ package checker
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 )
 
-// maxListed is the maximum number of violations that a check lists. Its figures count them all.
-const maxListed = 100
+// maxListed is the maximum number of violations that a check describes. Its figures count them all. It only bounds
+// the memory for a history in which everybody holds the lock at once.
+const maxListed = 20_000
+
+// MaxReported is the number of violations of one check that a verdict lists, unless they have more causes than that.
+const MaxReported = 100
+
+// Shortened returns a result that lists only some of its violations, and counts all.
+func (r Result) Shortened(kept []Found) Result {
+	if len(kept) == len(r.Violations) {
+		return r
+	}
+	if r.Kinds == nil {
+		r.count(kindsOf(r.Violations))
+	}
+	if more := int(r.Figures["overlaps"]) - len(kept); more > 0 {
+		_, unclassified, _ := strings.Cut(r.Reason, " more were found")
+		r.Reason = fmt.Sprintf("%d overlaps are listed, and %d more were found%s", len(kept), more, unclassified)
+	}
+	r.Violations = kept
+	return r
+}
+
+func kindsOf(found []Found) map[string]int {
+	kinds := map[string]int{}
+	for _, v := range found {
+		kinds[v.Kind]++
+	}
+	return kinds
+}
 
 // withViolations returns r with the violations added, sorted by the order of their kinds in gravity.
 func (r Result) withViolations(found []Found, gravity []string) Result {
@@ -27,11 +57,7 @@ func (r *Result) list(found []Found) {
 	if len(found) == len(r.Violations) {
 		return
 	}
-	kinds := map[string]int{}
-	for _, v := range found {
-		kinds[v.Kind]++
-	}
-	r.count(kinds)
+	r.count(kindsOf(found))
 }
 
 // count sets Kinds to the nonzero counts.
@@ -44,10 +70,12 @@ func (r *Result) count(kinds map[string]int) {
 	}
 }
 
-// listed selects the violations to list: the first ones of a sorted list, and at least one of
-// each kind.
-func listed(found []Found) []Found {
-	if len(found) <= maxListed {
+// listed selects the violations to describe.
+func listed(found []Found) []Found { return firstOfEachKind(found, maxListed) }
+
+// firstOfEachKind selects the first violations of a list up to a limit, and at least one of each kind.
+func firstOfEachKind(found []Found, limit int) []Found {
+	if len(found) <= limit {
 		return found
 	}
 	kinds := map[string]bool{}
@@ -56,7 +84,7 @@ func listed(found []Found) []Found {
 	}
 	var out []Found
 	for _, v := range found {
-		if len(out)+len(kinds) < maxListed || kinds[v.Kind] {
+		if len(out)+len(kinds) < limit || kinds[v.Kind] {
 			out = append(out, v)
 			delete(kinds, v.Kind)
 		}

@@ -11,13 +11,18 @@ import (
 	"github.com/holdfast-io/holdfast/internal/text"
 )
 
-// blame names who is responsible for a run's causes, in their order.
+// blame names who is responsible for a run's causes, in their order, with the evidence for the first of each.
 func blame(causes []Explained) string {
-	var parties []string
+	var named, parties []string
 	for _, x := range causes {
-		if x.responsible != "" && !slices.Contains(parties, x.responsible) {
-			parties = append(parties, x.responsible)
+		if x.responsible == "" || slices.Contains(named, x.responsible) {
+			continue
 		}
+		party := x.responsible
+		if len(x.because) > 0 {
+			party += ": " + strings.Join(x.because, ", and ")
+		}
+		named, parties = append(named, x.responsible), append(parties, party)
 	}
 	if len(parties) == 0 {
 		return ""
@@ -30,6 +35,8 @@ func responsible(r Run, c Cause, severity checks.Severity) string {
 	switch {
 	case judge.ByServers(c.Found), severity == "" && c.OfTheNode():
 		return "the servers, which lost the key while its lease was still guaranteed"
+	case judge.IsUndetermined(c.Found):
+		return "not known"
 	case c.Check == checks.Independence:
 		return "the deployment, whose nodes are not independent"
 	case c.Kind == checker.StaleWrite, c.Kind == checker.NewestRefused:
@@ -38,7 +45,7 @@ func responsible(r Run, c Cause, severity checks.Severity) string {
 		return "the lock's code"
 	case severity != checks.Limit:
 		return ""
-	case c.Kind == checker.Overrun:
+	case c.Kind == checker.Overrun, c.Kind == checker.Broken && judge.ByHolder(c.Found):
 		return "the holder, which kept acting as the owner after its lease had expired"
 	case c.Kind == checker.Deadlock:
 		return "the callers, which take the locks in different orders"

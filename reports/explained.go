@@ -37,7 +37,9 @@ type Explained struct {
 	// Then names the effects and Harm describes the worst of them. Do is the fix.
 	Then, Harm, Do string
 
+	// responsible names who caused it, and because is the evidence for that.
 	responsible string
+	because     []string
 }
 
 // Label returns the severity in capitals, or "VIOLATION" if there is none.
@@ -82,7 +84,7 @@ func explain(r Run, c Cause, expected bool) Explained {
 	if x.Severity == checks.Bug && c.Check != checks.Conduct && c.Check != judge.LeakCheck && !classified(r) {
 		x.Severity, x.Do = "", "" // only the history can tell a bug from a server's failure
 	}
-	x.responsible = responsible(r, c, x.Severity)
+	x.responsible, x.because = responsible(r, c, x.Severity), c.Found.Because
 	if i := slices.IndexFunc(r.Checks, func(r checker.Result) bool { return r.Name == c.Check }); i >= 0 {
 		x.Name += text.Times(occurrences(r.Checks[i], c))
 		x.Stack = stackLines(r.Checks[i].Reason)
@@ -121,13 +123,14 @@ func classified(r Run) bool {
 
 // occurrences counts the violations in a result that are like the cause's.
 func occurrences(r checker.Result, c Cause) int {
-	n := 0
+	n, listed := 0, 0
 	for _, v := range r.Violations {
 		if v.Kind == c.Kind && v.Exemption == c.Found.Exemption {
-			n++
+			n += 1 + v.Unlisted
+			listed++
 		}
 	}
-	if n == len(r.Violations) { // the list may be truncated
+	if listed == len(r.Violations) { // the list may be truncated
 		return found(r)
 	}
 	return n
@@ -173,10 +176,10 @@ func Remarks(r Run) []string {
 		}
 		count, first, kinds := map[string]int{}, map[string]string{}, []string(nil)
 		for _, v := range c.Remarks {
-			count[v.Kind]++
-			if count[v.Kind] == 1 {
+			if count[v.Kind] == 0 {
 				kinds, first[v.Kind] = append(kinds, v.Kind), v.Summary
 			}
+			count[v.Kind] += 1 + v.Unlisted
 		}
 		for _, kind := range kinds {
 			all = append(all, fmt.Sprintf("%s: %s%s: %s", c.Name, kind, text.Times(count[kind]), first[kind]))

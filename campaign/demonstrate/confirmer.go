@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -16,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -29,54 +31,33 @@ type confirmer struct {
 	lock  impl.Spec
 	job   store.Job
 	h     *history.History
-	facts *facts.Facts
+	facts *attribution.Trace
 	ttl   time.Duration
 	// benign lists the suspicions that proved harmless in another run; see [Habits].
 	benign []string
-	// harm is the violations that callers saw in the original run. seen has their checks and
-	// kinds, which do not count as the result of an experiment.
-	harm []violation
-	seen map[string]bool
-	// unnoticed lists the lease losses that holders are suspected to have learned of late or never.
-	unnoticed []checker.Found
+	// harm is the violations that callers saw in the original run.
+	harm *harmIndex
+	// unnoticed has the lease losses that holders are suspected to have learned of late or never.
+	unnoticed map[*facts.Acquisition][]checker.Found
 	// shownByKey caches what each experiment showed, by its key. The value is nil if it showed nothing.
 	shownByKey map[string]*checker.Shown
 	// outcomes has the last schedule step of each successful experiment.
 	outcomes map[*checker.Shown]checker.Step
-	// lossy is set if a node lost data, or a clock fault ended a lease early. A second holder is
-	// then no evidence against the lock.
-	lossy bool
+	// replayed counts the events of the experiments so far.
+	replayed int
+	// firstSilentRelease caches when a release first returned without a loss notice.
+	firstSilentRelease func() int64
 	// failure is the first error, unrelated to the lock, that kept an experiment from a result.
 	failure error
 }
 
-func newConfirmer(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, h *history.History) *confirmer {
+func newConfirmer(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, trace *attribution.Trace, h *history.History) *confirmer {
 	b := &confirmer{
-		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: facts.Gather(h), ttl: h.Header.TTL,
-		benign: strings.Split(j.Habits, "\n"), lossy: lossy(h), seen: map[string]bool{}, shownByKey: map[string]*checker.Shown{},
-		outcomes: map[*checker.Shown]checker.Step{},
+		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: trace, ttl: h.Header.TTL, harm: indexHarm(trace, h),
+		benign: strings.Split(j.Habits, "\n"), shownByKey: map[string]*checker.Shown{}, outcomes: map[*checker.Shown]checker.Step{},
 	}
-	b.harm = observedHarm(h)
-	for _, x := range b.harm {
-		b.seen[x.check+" "+x.Kind] = true
-	}
+	b.firstSilentRelease = sync.OnceValue(b.findSilentRelease)
 	return b
-}
-
-// lossy reports whether a node lost data, or a clock fault ended a lease early. Without a clock
-// fault, a lease that ends early was requested too short. The lease check is used because a lock
-// may keep the expiry in its own record, and replace that once the node's clock has passed it.
-func lossy(h *history.History) bool {
-	if slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil && e.Server.Cmd == history.Lostkeys }) {
-		return true
-	}
-	return clockSet(h) && slices.ContainsFunc(checker.Judge(h), func(r checker.Result) bool {
-		return r.Name == checks.Lease && slices.ContainsFunc(r.Violations, func(v checker.Found) bool { return v.Kind != checker.NeverThere })
-	})
-}
-
-func clockSet(h *history.History) bool {
-	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Nemesis != nil && e.Nemesis.Fault == nemesis.Clock{}.Kind() })
 }
 
 // experiment is a variation of a run that causes harm if a suspicion is right.
@@ -85,25 +66,47 @@ type experiment struct {
 	// already shows the harm. key identifies the experiment.
 	tried, key string
 	change     func(*scenarios.Scenario)
-	// see looks for harm in the experiment's history. If it is nil, [confirmer.newHarm] is used.
-	see func(*history.History) *checker.Shown
+	// see looks for harm in the experiment's history. If it is nil or finds none, [confirmer.newHarm] is used
+	// unless isSpecific is set.
+	see        func(*history.History) *checker.Shown
+	isSpecific bool
+	// pauses is true if the variation pauses a holder for less than its lease, which excuses no overrun.
+	pauses bool
 }
 
-// try runs the experiments for a suspicion until one confirms it.
-func (b *confirmer) try(check string, v checker.Found) *checker.Shown {
+// try runs the experiments for a suspicion until one confirms it. isTested is false if a long run could not
+// afford them all.
+func (b *confirmer) try(check string, v checker.Found) (shown *checker.Shown, isTested bool) {
 	for _, x := range b.experiments(check, v) {
 		shown, done := b.shownByKey[x.key]
-		if !done && b.ctx.Err() == nil && len(b.shownByKey) < maxExperiments {
+		if !done && !b.affords(v) {
+			return nil, false
+		}
+		if !done && b.ctx.Err() == nil && (len(b.shownByKey) < maxExperiments || b.isLong()) {
 			shown = b.runExperiment(x)
 			b.shownByKey[x.key] = shown
 		}
 		// A blocked lock confirms only a suspicion that predicts one. The experiment itself can
 		// cause it, by delaying an acquire whose grant then reaches nobody.
 		if shown != nil && (shown.Check != checks.Liveness || checks.Predicts(v.Kind, shown.Check)) {
-			return shown
+			return shown, true
 		}
 	}
-	return nil
+	return nil, true
+}
+
+// isLong reports whether the run has so many faults that its experiments are limited by their events.
+func (b *confirmer) isLong() bool { return len(b.facts.Faults) > mostFaultsOfShortRun }
+
+// affords reports whether another experiment may replay the run up to a suspicion. A long run spends most on
+// what would be a bug, and nothing on a design limit.
+func (b *confirmer) affords(v checker.Found) bool {
+	if !b.isLong() {
+		return true
+	}
+	cost := b.replayed + slices.Max(append([]int{0}, v.Ops...))
+	size := max(len(b.h.Events), leastReplayBudget)
+	return v.Severity == checks.Bug && cost <= replaysForBugs*size || v.Severity == checks.Availability && cost <= size/2
 }
 
 // runExperiment runs one experiment and returns the harm that it shows, or nil.
@@ -113,15 +116,14 @@ func (b *confirmer) runExperiment(x experiment) *checker.Shown {
 	if h == nil {
 		return nil
 	}
-	see := x.see
-	if see == nil {
-		see = b.newHarm
+	var shown *checker.Shown
+	if x.see != nil {
+		shown = x.see(h)
 	}
-	shown := see(h)
-	switch {
-	case shown == nil || b.explained(shown.Check, h):
-		return nil
-	case x.tried == "":
+	if shown == nil && !x.isSpecific {
+		shown = b.newHarm(h, x)
+	}
+	if shown == nil || x.tried == "" {
 		return shown
 	}
 	text, err := scenarios.Encode(s)
@@ -130,23 +132,6 @@ func (b *confirmer) runExperiment(x experiment) *checker.Shown {
 	}
 	shown.Tried, shown.Scenario = x.tried, string(text)
 	return shown
-}
-
-// explained reports whether the experiment's faults alone can account for a violation of the given
-// check, since they may hit what they missed in the original run. A node that lost data may admit
-// a second holder, and one whose clock is set back keeps leases for longer.
-func (b *confirmer) explained(seen string, h *history.History) bool {
-	switch seen {
-	case checks.Load:
-		return false
-	case checks.Liveness:
-		return clockSet(h)
-	case checks.Updates: // a delayed write arrives late whoever holds the lock
-		if slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Nemesis != nil }) {
-			return true
-		}
-	}
-	return b.lossy || lossy(h)
 }
 
 // changed returns a modified copy of the run's scenario, without expectations or coverage.
@@ -171,22 +156,27 @@ func (b *confirmer) run(s *scenarios.Scenario) *history.History {
 		b.failure = cmp.Or(b.failure, res.Err)
 		return nil
 	}
+	if res.History != nil {
+		b.replayed += len(res.History.Events)
+	}
 	return res.History
 }
 
-// newHarm returns the first violation that callers saw in h but not in the original run, or nil.
-func (b *confirmer) newHarm(h *history.History) *checker.Shown {
+// newHarm returns the first violation that callers saw in an experiment, unless the original run has one like it
+// at about that time, or the faults alone account for it. They may hit what they missed in the original run.
+func (b *confirmer) newHarm(h *history.History, x experiment) *checker.Shown {
 	// A lease that is not renewed and does not report its end can always be overrun, and lose updates.
 	fixed, outlived := !b.reportsLeaseEnd() && !b.h.Header.Has(impl.AbilityRenews), false
-	for _, r := range checker.Seen(h) {
-		for _, v := range r.Violations {
-			if fixed && (v.Kind == checker.Overrun || outlived && r.Name == checks.Updates) {
-				outlived = true
-			} else if !b.seen[r.Name+" "+v.Kind] {
-				shown := &checker.Shown{Check: r.Name, Kind: v.Kind, Seen: v.Summary}
-				b.outcomes[shown] = outcomeOf(h, violation{r.Name, v})
-				return shown
-			}
+	trace := sync.OnceValue(func() *attribution.Trace { return attribution.New(facts.Gather(h)) })
+	for _, v := range observedHarm(h) {
+		switch {
+		case fixed && (v.Kind == checker.Overrun || outlived && v.check == checks.Updates):
+			outlived = true
+		case b.harm.hasLike(v, h.Events[slices.Max(v.Ops)].T), isExplained(trace(), v, x.pauses):
+		default:
+			shown := &checker.Shown{Check: v.check, Kind: v.Kind, Seen: v.Summary}
+			b.outcomes[shown] = outcomeOf(h, v)
+			return shown
 		}
 	}
 	return nil
@@ -199,13 +189,13 @@ const mostBlocked = 0.45
 // blocked returns a function that looks for a free lock that nobody is granted after the given time.
 func (b *confirmer) blocked(from int64) func(*history.History) *checker.Shown {
 	return func(h *history.History) *checker.Shown {
-		if d := checker.Blocked(h, from); d > b.share(mostBlocked) {
+		if d := checker.Blocked(h, from); d > b.share(mostBlocked) && !attribution.New(facts.Gather(h)).Prolonged(from, from+int64(d)) {
 			shown := &checker.Shown{Check: checks.Liveness, Kind: checker.NoGrant,
 				Seen: fmt.Sprintf("The lock was free and clients were waiting, but none acquired it for %.2g TTL.", float64(d)/float64(b.ttl))}
 			b.outcomes[shown] = checker.Step{T: from + int64(d), Who: "others", What: "have waited " + duration(int64(d)) + " for a lock that nobody holds"}
 			return shown
 		}
-		return b.newHarm(h)
+		return nil
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
@@ -31,8 +32,13 @@ import (
 const (
 	// maxOccurrences is how many occurrences of one suspected cause are tested.
 	maxOccurrences = 2
-	// maxExperiments limits the experiments for one run.
+	// maxExperiments limits the experiments for a short run.
 	maxExperiments = 12
+	// A run with more than mostFaultsOfShortRun faults is long. Its experiments for bugs may have replaysForBugs
+	// times its events, as if it had at least leastReplayBudget.
+	mostFaultsOfShortRun = 20
+	replaysForBugs       = 3
+	leastReplayBudget    = 10_000
 )
 
 // Settle confirms or dismisses the suspicions of a checked run, except those that its scenario
@@ -47,7 +53,7 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 		return confirmWithoutReplay(ctx, kit, s, lock, j, run, h)
 	}
 	run, byLease := judge.ConfirmLease(run, h, verdict.SetupOf(s, lock), func() bool {
-		return newConfirmer(ctx, kit, s, lock, j, h).leaseEndsInTime()
+		return newConfirmer(ctx, kit, s, lock, j, judge.TraceOf(run, h), h).leaseEndsInTime()
 	})
 	if byLease {
 		run.Errors = reports.Errors(h, run.Checks)
@@ -59,9 +65,9 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 			continue
 		}
 		if b == nil {
-			b = newConfirmer(ctx, kit, s, lock, j, h)
+			b = newConfirmer(ctx, kit, s, lock, j, judge.TraceOf(run, h), h)
 			if n := slices.IndexFunc(run.Checks, func(c checker.Result) bool { return c.Name == checks.LossNotice }); n >= 0 {
-				b.unnoticed = run.Checks[n].Violations
+				b.noteUnnoticed(run.Checks[n].Violations)
 			}
 		}
 		run.Checks[i] = b.confirmCheck(r)
@@ -76,6 +82,14 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 	return verdict.Conclude(run)
 }
 
+func (b *confirmer) noteUnnoticed(losses []checker.Found) {
+	b.unnoticed = map[*facts.Acquisition][]checker.Found{}
+	for _, v := range losses {
+		holder := b.facts.Holder(&v)
+		b.unnoticed[holder] = append(b.unnoticed[holder], v)
+	}
+}
+
 // failUnconfirmed fails a run whose suspicions could not be tested, since they may be bugs.
 func failUnconfirmed(run reports.Run, why error) reports.Run {
 	run, suspected := judge.Reopen(run)
@@ -85,25 +99,37 @@ func failUnconfirmed(run reports.Run, why error) reports.Run {
 	return verdict.Failed(run, fmt.Errorf("confirm a suspicion: %w", why))
 }
 
-// confirmCheck tests the suspicions of one check. Those of the same kind from the same command
+// confirmCheck tests the suspicions of one check. Those of the same kind and classification from the same command
 // share a cause, which is confirmed once.
 func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
-	shown, tried := map[string]*checker.Shown{}, map[string]int{}
-	cause := func(v checker.Found) string { return v.Kind + " " + causeOf(b.h, v) }
-	for _, v := range r.Violations {
-		key := cause(v)
-		if !checks.Suspicion(r.Name, v.Kind) || shown[key] != nil {
-			continue
-		}
-		if tried[key] < maxOccurrences && !slices.Contains(b.benign, r.Name+" "+key) {
-			tried[key]++
-			shown[key] = b.try(r.Name, v)
-		}
-		if shown[key] == nil { // experiments ignore harm that the original run already shows
+	shown, tried, untested := map[string]*checker.Shown{}, map[string]int{}, map[string]bool{}
+	habit := func(v checker.Found) string { return r.Name + " " + v.Kind + " " + causeOf(b.h, v) }
+	cause := func(v checker.Found) string { return habit(v) + " " + v.Exemption }
+	suspicions := slices.DeleteFunc(slices.Clone(r.Violations), func(v checker.Found) bool { return !checks.Suspicion(r.Name, v.Kind) })
+	for _, v := range suspicions {
+		if key := cause(v); b.isLong() && shown[key] == nil { // a replay is costly, and the run has had many chances
 			shown[key] = b.confirmedInRun(r.Name, v)
 		}
 	}
-	return judge.Confirm(r, func(v checker.Found) *checker.Shown { return shown[cause(v)] })
+	for _, v := range suspicions {
+		key := cause(v)
+		if shown[key] == nil && tried[key] < maxOccurrences && !slices.Contains(b.benign, habit(v)) {
+			var isTested bool
+			shown[key], isTested = b.try(r.Name, v)
+			untested[key] = !isTested && (tried[key] == 0 || untested[key])
+			tried[key]++
+		}
+		if shown[key] == nil && !b.isLong() { // experiments ignore harm that the original run already shows
+			shown[key] = b.confirmedInRun(r.Name, v)
+		}
+	}
+	r = judge.Confirm(r, func(v checker.Found) *checker.Shown { return shown[cause(v)] })
+	i := slices.IndexFunc(r.Remarks, func(v checker.Found) bool { return v.Severity == checks.Bug && untested[cause(v)] })
+	if i >= 0 && r.Verdict == checker.Pass {
+		r.Verdict = checker.Unknown
+		r.Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, and the run is too long to replay.", r.Remarks[i].Summary)
+	}
+	return r
 }
 
 // Habits returns the suspicions of a run that proved harmless, one per line, for [store.Job.Habits].

@@ -199,8 +199,9 @@ func (x *suspicion) freeze() []experiment {
 			continue
 		}
 		return []experiment{{
-			tried: fmt.Sprintf("%s is paused for 0.6 TTL right after its %s", client, x.h.Events[x.command].Server.Cmd),
-			key:   fmt.Sprintf("freeze %d", x.command),
+			tried:  fmt.Sprintf("%s is paused for 0.6 TTL right after its %s", client, x.h.Events[x.command].Server.Cmd),
+			key:    fmt.Sprintf("freeze %d", x.command),
+			pauses: true,
 			change: func(s *scenarios.Scenario) {
 				s.Nemesis = append(s.Nemesis, nemesis.Step{When: x.onCommand(), Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(0.6)})
 				s.Workload.Windows = append(s.Workload.Windows, x.holdFor(a.Done, float64(x.at-a.Done)/float64(x.ttl)+0.7))
@@ -338,7 +339,7 @@ func (x *suspicion) lateRelease() []experiment {
 // a client that never held the lock cannot come from a leaked renewer.
 func (x *suspicion) startLate() []experiment {
 	return []experiment{{
-		key: "asks late",
+		key: "asks late", isSpecific: true,
 		change: func(s *scenarios.Scenario) {
 			s.Workload.Stagger, s.Nemesis = nemesis.TTLs(2), nil
 			s.Length = x.since(0, 2)

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -74,7 +75,7 @@ func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scena
 func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]callStack) {
 	var f *facts.Facts
 	if b != nil {
-		f = b.facts
+		f = b.facts.Facts
 	}
 	lines := sourceLines(callers)
 	for _, r := range unexpected(run) {
@@ -88,7 +89,7 @@ func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]
 			}
 			explained[key] = true
 			if f == nil {
-				f = facts.Gather(h)
+				f = judge.TraceOf(run, h).Facts
 			}
 			x := violation{r.Name, *v}
 			harm := harmAfter(&schedule{Facts: f, violation: x}, run)
@@ -148,7 +149,7 @@ func (b *confirmer) withExperiment(steps []checker.Step, shown *checker.Shown) [
 
 // outcomeOf describes the main event of a violation that callers saw in an experiment.
 func outcomeOf(h *history.History, v violation) checker.Step {
-	steps := newSchedule(facts.Gather(checker.Untraced(h)), v, nil).steps(maxSteps, nil)
+	steps := newSchedule(facts.Gather(checker.Untraced(h)), withoutTrace(h, v), nil).steps(maxSteps, nil)
 	step := steps[slices.IndexFunc(steps, func(s checker.Step) bool { return s.Culprit })]
 	step.Culprit = false
 	return step

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // violation is a violation together with the check that found it.
@@ -18,30 +18,6 @@ type violation struct {
 }
 
 func (v violation) holder() int { return v.Roles.Event(checker.RoleHolder) }
-
-// observedHarm returns the violations that callers saw without the server trace. Their
-// events are indices into h.
-func observedHarm(h *history.History) []violation {
-	var index []int // from the history without server events to h
-	for i, e := range h.Events {
-		if e.Server == nil {
-			index = append(index, i)
-		}
-	}
-	var all []violation
-	for _, r := range checker.Seen(h) {
-		for _, v := range r.Violations {
-			for n, i := range v.Ops {
-				v.Ops[n] = index[i]
-			}
-			for role, i := range v.Roles {
-				v.Roles[role] = index[i]
-			}
-			all = append(all, violation{r.Name, v})
-		}
-	}
-	return all
-}
 
 // confirmedInRun returns the harm in the run itself that confirms a suspicion, or nil.
 //
@@ -62,11 +38,10 @@ func (b *confirmer) confirmedInRun(check string, v checker.Found) *checker.Shown
 	}
 	s := b.suspect(check, v)
 	// A key with the right TTL blocks others for that long too, and the lock may end its leases by other means.
-	outlastsTTL := slices.Contains([]string{checker.NoTTL, checker.NoTTLKey, checker.TooLong, checker.LeftForEver}, v.Kind)
-	if h := &b.h.Header; outlastsTTL && h.LivenessBound <= h.TTL {
+	if h := &b.h.Header; judge.OutlastsTTL(v.Kind) && h.LivenessBound <= h.TTL {
 		return nil
 	}
-	for _, harm := range b.harm {
+	for _, harm := range b.harm.about(s) {
 		if s.seenByCallers(harm) || s.misledHolder(harm) || s.leftHolderUnaware(harm) || s.caused(harm) {
 			return &checker.Shown{Check: harm.check, Kind: harm.Kind, Seen: harm.Summary}
 		}
@@ -78,10 +53,8 @@ func (b *confirmer) confirmedInRun(check string, v checker.Found) *checker.Shown
 // by the holder's own release, in a lock that does not signal the end of every hold in that way.
 func (b *confirmer) mistookOwnRelease(v checker.Found) bool {
 	a := b.facts.ByAcq[b.h.Events[v.Roles[checker.RoleHolder]].Op.Acq]
-	silent := slices.ContainsFunc(b.facts.Holds(), func(o *facts.Acquisition) bool {
-		return o.ReleaseOutcome == history.OK && o.ReleaseDone < a.Invoked && o.Noticed < 0 && !b.h.Events[o.ReleaseDoneIndex].Op.Notified &&
-			!slices.ContainsFunc(b.facts.Faults, func(x facts.Fault) bool { return x.Start < a.Invoked })
-	})
+	isCalm := b.facts.Hindrance(a.Client, "", a.Invoked-int64(b.ttl), a.Invoked-1, b.facts.Slight()) == nil
+	silent := isCalm && b.firstSilentRelease() < a.Invoked
 	deleted := false
 	for _, s := range b.facts.Keys.Of(a.Client, a.ReleaseIndex, v.Roles[checker.RoleAnswer]) {
 		if s.Key != a.Key || s.Owner != "" {
@@ -95,11 +68,22 @@ func (b *confirmer) mistookOwnRelease(v checker.Found) bool {
 	return false
 }
 
+// findSilentRelease returns when the first release succeeded without a loss notice, or [facts.Never].
+func (b *confirmer) findSilentRelease() int64 {
+	first := int64(facts.Never)
+	for _, a := range b.facts.Holds() {
+		if a.ReleaseOutcome == history.OK && a.Noticed < 0 && !b.h.Events[a.ReleaseDoneIndex].Op.Notified {
+			first = min(first, a.ReleaseDone)
+		}
+	}
+	return first
+}
+
 // hiddenLoss returns the loss that a client did not notice because its renewal extended the
 // next holder's key and so succeeded. Whatever confirms that loss confirms the renewal's bug.
 func (b *confirmer) hiddenLoss(v checker.Found) (checker.Found, bool) {
 	if renewal := command(v); v.Kind == checker.ForeignExtend && renewal >= 0 {
-		for _, w := range b.unnoticed {
+		for _, w := range b.unnoticed[b.facts.AcquisitionAt(renewal)] {
 			if loss, answer, ok := unnoticedSpan(w); ok && loss < renewal && renewal < answer &&
 				b.h.Events[answer].Op.Client == b.h.Events[renewal].Server.Client {
 				return w, true
@@ -126,7 +110,7 @@ func (s *suspicion) seenByCallers(harm violation) bool {
 // misledHolder reports whether a rival acquired the lock before the end of validity that the
 // holder had been given.
 func (s *suspicion) misledHolder(harm violation) bool {
-	return s.Kind == checker.TooLate && harm.Kind == checker.Overrun && !s.lossy && harm.holder() == s.holder() &&
+	return s.Kind == checker.TooLate && harm.Kind == checker.Overrun && harm.holder() == s.holder() && !s.byServers(harm) &&
 		s.timeOf(harm, checker.RoleRival) < s.facts.UntilAt(s.Roles[checker.RoleAnswer])
 }
 
@@ -134,12 +118,12 @@ func (s *suspicion) misledHolder(harm violation) bool {
 // before the lock notified its holder, which was running all the time.
 func (s *suspicion) leftHolderUnaware(harm violation) bool {
 	loss, answer, ok := unnoticedSpan(s.Found)
-	if s.check != checks.LossNotice || !ok || harm.Kind != checker.Overrun || harm.holder() != s.holder() || s.lossy {
+	if s.check != checks.LossNotice || !ok || harm.Kind != checker.Overrun || harm.holder() != s.holder() || s.byServers(harm) {
 		return false
 	}
 	expiry, reply := s.h.Events[loss], s.h.Events[answer]
 	return s.h.Header.Has(impl.AbilityLost) && expiry.Server != nil && expiry.Server.Cmd == history.Expired &&
-		s.facts.Paused(reply.Op.Client, s.timeOf(harm, checker.RoleHolder), reply.T) == 0
+		s.facts.Paused(reply.Op.Client, s.timeOf(harm, checker.RoleHolder), reply.T) < s.facts.Slight()
 }
 
 // caused reports whether the harm is what the suspicion predicts, happened to an affected
@@ -152,7 +136,7 @@ func (s *suspicion) caused(harm violation) bool {
 	if s.check == checks.Continuity || s.ignoredLoss {
 		return s.follows(harm, s.timeOf(s.violation, checker.RoleLoss))
 	}
-	return s.follows(harm, s.at) && (!s.explainedByDataLoss(harm) || s.releasedIntactLease(harm))
+	return s.follows(harm, s.at) && !s.explainedByDataLoss(harm)
 }
 
 // follows reports whether the harm happened to one of the affected holders at or after a
@@ -160,8 +144,10 @@ func (s *suspicion) caused(harm violation) bool {
 func (s *suspicion) follows(harm violation, from int64) bool {
 	affected := slices.ContainsFunc(s.holders, func(a *facts.Acquisition) bool { return a.DoneIndex == harm.holder() })
 	switch harm.Kind {
-	case checker.NoGrant: // it is about the end of the run
-		return true
+	case checker.NoGrant:
+		first, _ := s.facts.Span(&harm.Found)
+		mayLast := judge.OutlastsTTL(s.Kind) || s.Kind == checker.KeptAlive || s.Kind == checker.ForeignExtend
+		return s.harm.endOfWait(harm) >= from && (mayLast || first <= max(from, s.free)+int64(s.ttl))
 	case checker.Broken, checker.OverYes:
 		return affected && s.timeOf(harm, checker.RoleRival) >= from
 	case checker.EarlyNo:
@@ -181,33 +167,26 @@ func (s *suspicion) explainedByDataLoss(harm violation) bool {
 			return false
 		}
 	}
-	return s.lossy && harm.check != checks.Liveness
+	return s.byServers(harm)
 }
 
-// releasedIntactLease reports whether a client's stale release let a rival in beside a holder
-// whose lease began after the last data loss.
-func (s *suspicion) releasedIntactLease(harm violation) bool {
-	if s.Kind != checker.StaleRelease || harm.Kind != checker.Broken || harm.holder() != s.holder() || clockSet(s.h) {
-		return false
-	}
-	began := s.facts.ByAcq[s.h.Events[s.holder()].Op.Acq].LeaseStart
-	return !slices.ContainsFunc(s.h.Events, func(e history.Event) bool {
-		return e.T >= began && e.Server != nil && e.Server.Cmd == history.Lostkeys
-	})
+// byServers reports whether the servers caused a harm of the original run, or may have.
+func (b *confirmer) byServers(harm violation) bool {
+	return b.facts.Servers(harm.check, &harm.Found).Implicates()
 }
 
 // holderSawLoss reports whether a lock that has Lost queried its only node after the loss, a
 // quarter of a TTL before its holder was still unaware, and no fault can have kept the reply away.
 func (s *suspicion) holderSawLoss() bool {
 	loss, answer, ok := unnoticedSpan(s.Found)
-	if !ok || s.h.Header.Nodes != 1 || !s.h.Header.Has(impl.AbilityLost) || s.s.Workload.Threads > 1 ||
-		slices.ContainsFunc(s.facts.Faults, func(x facts.Fault) bool { return x.Fault != nemesis.Flush{}.Kind() }) {
+	if !ok || s.h.Header.Nodes != 1 || !s.h.Header.Has(impl.AbilityLost) || s.s.Workload.Threads > 1 {
 		return false
 	}
 	holder, before := s.facts.ByAcq[s.h.Events[s.holder()].Op.Acq], s.h.Events[answer].T-int64(s.share(0.25))
-	return slices.ContainsFunc(s.h.Events[loss:answer], func(e history.Event) bool {
-		return isCommand(e) && e.Server.Client == holder.Client && e.Server.Key == holder.Key && e.T < before
+	hasAsked := slices.ContainsFunc(s.facts.Keys.Of(holder.Client, loss, answer), func(x *facts.Touch) bool {
+		return x.Key == holder.Key && x.T < before && !facts.IsError(x.Reply)
 	})
+	return hasAsked && s.facts.Hindrance(holder.Client, "", s.h.Events[loss].T+1, s.h.Events[answer].T, s.facts.Slight()) == nil
 }
 
 // timeOf returns the time of the event that has a role in a violation.

@@ -67,22 +67,20 @@ const mostHolders = 3
 // time, and the next one.
 func (b *confirmer) holders(v checker.Found) []*facts.Acquisition {
 	at := b.moment(v)
-	var named, now []*facts.Acquisition
-	var next *facts.Acquisition
-	for _, a := range b.facts.Acquisitions {
-		switch {
-		case !a.Held():
-		case slices.Contains(v.Ops, a.DoneIndex):
-			named = append(named, a)
-		case a.Done <= at && (a.ReleaseIndex < 0 || a.ReleaseInvoked > at) && a.BeliefEnd > at:
-			now = append(now, a)
-		case a.Done > at && (next == nil || a.Done < next.Done):
-			next = a
+	var all []*facts.Acquisition
+	for _, i := range slices.Sorted(slices.Values(v.Ops)) {
+		if a := b.facts.AcquisitionAt(i); a != nil && a.Held() && a.DoneIndex == i && !slices.Contains(all, a) {
+			all = append(all, a)
 		}
 	}
-	all := append(named, now...)
-	if next != nil {
-		all = append(all, next)
+	slices.SortFunc(all, byInvoke)
+	now := append(slices.SortedFunc(slices.Values(b.facts.HoldsAt(at)), byInvoke), b.facts.NextHold(at))
+	for _, a := range now {
+		if a != nil && !slices.Contains(all, a) {
+			all = append(all, a)
+		}
 	}
 	return all[:min(len(all), mostHolders)]
 }
+
+func byInvoke(a, b *facts.Acquisition) int { return a.InvokeIndex - b.InvokeIndex }

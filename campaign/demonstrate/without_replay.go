@@ -41,7 +41,7 @@ func confirmWithoutReplay(ctx context.Context, kit runs.Kit, s *scenarios.Scenar
 			continue
 		}
 		if b == nil {
-			b = newConfirmer(ctx, kit, s, lock, j, h)
+			b = newConfirmer(ctx, kit, s, lock, j, judge.TraceOf(run, h), h)
 			if lock.New != nil && !lock.Simulated() {
 				why = "and confirming it needs the simulator"
 			} else if lock.New != nil {

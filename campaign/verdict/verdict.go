@@ -56,7 +56,7 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 	case res.History != nil && res.History.Header.Void != "":
 		run.HistorySHA256, run.Ops = res.History.SHA256(), CountOps(res.History)
 	case res.History != nil:
-		run.Checks = judge.Check(res.History, SetupOf(c.Scenario, c.Lock))
+		run = judge.Check(run, res.History, SetupOf(c.Scenario, c.Lock))
 		run.HistorySHA256 = res.History.SHA256()
 		run.Ops = CountOps(res.History)
 		run.Errors = reports.Errors(res.History, run.Checks)
@@ -66,9 +66,9 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 		run.Triggers = judge.Triggers(res.History)
 	}
 	if res.History == nil || res.Err != nil {
-		return run
+		return judge.Finish(run)
 	}
-	return confirm(run, res.History)
+	return judge.Finish(confirm(run, res.History))
 }
 
 // StoodStill returns run.StoodStill.

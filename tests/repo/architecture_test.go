@@ -32,7 +32,7 @@ var roles = []role{
 	{"core", "scenarios nemesis cluster harness/play harness/blame internal/randomfaults", []string{"lock interface", "records"}},
 	{"simulation", "cluster/sim/... cluster/process/keyspace harness/simulator adapter/... adapters internal/servers/...", []string{"core"}},
 	{"real servers", "cluster/process/... cluster/container cluster/programs resource", []string{"simulation"}},
-	{"judge", "internal/pipeline/judge", []string{"checks", "core"}},
+	{"judge", "internal/pipeline/judge/...", []string{"checks", "core"}},
 	{"reports", "reports/... store internal/view/...", []string{"judge"}},
 	{"pipeline", "internal/pipeline/... campaign/... internal/app/... internal/servers/realservers risk/...", []string{"simulation", "reports"}},
 	{"front ends", ". cli cli/part internal/frontend/... serve inspect", []string{"pipeline"}},

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 )
 
 // describe returns the title and the advice for a violation. It refines the description of
@@ -29,7 +29,7 @@ func (v violation) describe(e *Exemption) (title, fix string) {
 	case v.Threads:
 		return "two threads that share a lock object hold the lock together",
 			"Make the acquisition or the thread the owner, not the lock object. If the object is never shared, accept this in a baseline."
-	case v.hasClockOffset() && (followsFromLoss(v) || v.check == checks.TTL || v.Kind == checker.TooLate):
+	case v.followsFromSkew():
 		return "a lease ends early if the client's clock is behind the server's",
 			"Send a duration (PX, PEXPIRE) instead of a time of day, or read TIME in the script."
 	case v.ClientClock && d.Severity == checks.Bug:
@@ -58,7 +58,7 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 	case checker.StaleRelease:
 		return v.describeStaleRelease(d, holder)
 	case checker.Stopped:
-		if v.Fault+v.Earlier != "" || len(v.faults()) > 0 {
+		if v.renewalFailed(holder) {
 			return titleFailedRenewal, "Retry a failed renewal until the lease has ended."
 		}
 		if !v.External {
@@ -99,7 +99,7 @@ const titleFailedRenewal = "renewal stops for good after a failed attempt"
 
 // failedAcquireAdvice is for a key that a failed acquire left behind.
 func (v violation) failedAcquireAdvice() string {
-	if len(v.faults()) == 0 && !slices.ContainsFunc(v.Acquisitions, timedOut) { // no reply was missing
+	if !slices.ContainsFunc(v.parties, v.wasDisturbed) { // no reply was missing
 		return "Delete the attempt's token from every node that may have it before reporting failure."
 	}
 	return checks.Advice(checks.Answers, checker.NoButKept)
@@ -145,13 +145,13 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 			"Keep the token until the server has answered, so that the caller can release again."
 	case a.ReleaseIndex < 0 || a.ReleaseOutcome == history.OK:
 		return "", ""
-	case v.canceledBefore(a):
+	case v.CanceledRelease(a) != nil:
 		return "a release whose context is already canceled leaves the lock taken until it expires",
 			"Release with a context of its own: context.WithoutCancel, with a timeout."
-	case v.rejectedRelease() == crossSlot:
+	case v.rejectedRelease(a) == crossSlot:
 		return "a Redis Cluster rejects the release, whose keys are in different slots",
 			"Give all keys of the lock one hash tag, as in lock:{orders} and freed:{orders}."
-	case v.rejectedRelease() != "":
+	case v.rejectedRelease(a) != "":
 		return "the server rejects the release with an error", "Correct the command or the script. A retry gets the same error."
 	case v.Severity == checks.Bug:
 		return "release does not delete the key", "Check that release uses the key and the token of the acquisition."
@@ -159,28 +159,24 @@ func (v violation) describeOrphan(d checks.Description) (title, fix string) {
 	return "a failed release leaves the lock taken until it expires", "Retry the release after an error or a timeout. Keep the token until then."
 }
 
-// canceledBefore reports whether a's release was called with a canceled context.
-func (v violation) canceledBefore(a *facts.Acquisition) bool {
-	return slices.ContainsFunc(v.Faults, func(f facts.Fault) bool {
-		return f.Fault == nemesis.CancelRelease{}.Kind() && slices.Contains(f.On, a.Client) && a.Invoked <= f.Start && f.Start <= a.ReleaseInvoked
-	})
-}
-
 // limitAdvice suggests the design change that lifts a limit, unless the lock has it already.
 func (v violation) limitAdvice(e *Exemption) string {
-	_, paused := v.pause() // a renewer would be paused too
+	paused := v.wasPaused() // a renewer would be paused too
+	first, last := v.Span(v.Found)
 	switch {
+	case e.Name == undetermined:
+		return "Run it with servers whose keys holdfast traces, and with keys that contain the lock's name."
 	case e.servers && v.grantedByReplacedPrimary() && v.History.Header.MinReplicas > 0:
 		return "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-master)."
 	case e.servers && v.grantedByReplacedPrimary():
 		return "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-master), and set min-replicas-to-write."
-	case e.servers && slices.ContainsFunc(v.Faults, isElection):
+	case e.servers && v.Election(first, last) != nil:
 		return "WAIT after the acquire makes this rare. Only a resource that rejects stale writes makes it harmless."
 	case e.servers && v.History.Header.Resource == "plain":
 		return "Make the resource reject stale writes, for example with a conditional update."
-	case e.servers || v.Kind != checker.Overrun && v.check != checks.Updates:
+	case e.servers || !v.isOverrun() && v.check != checks.Updates:
 		return ""
-	case v.Kind == checker.Overrun && !v.renews() && !v.notifies() && !paused:
+	case v.isOverrun() && !v.renews() && !v.notifies() && !paused:
 		return "Choose a TTL well above the longest job, or renew the lease while the work lasts."
 	case v.has(impl.AbilityFence) && v.History.Header.Resource == "guarded":
 		return ""
@@ -190,11 +186,39 @@ func (v violation) limitAdvice(e *Exemption) string {
 	return "Issue a fencing token with each grant, and make the resource reject older ones."
 }
 
-func (e *evidence) grantedByReplacedPrimary() bool {
-	return slices.ContainsFunc(e.Acquisitions, func(a *facts.Acquisition) bool {
+func (v violation) grantedByReplacedPrimary() bool {
+	return slices.ContainsFunc(v.parties, func(a *facts.Acquisition) bool {
 		return len(a.Lapses) > 0 && a.Lapses[0].Cause == facts.LapseDeposed
 	})
 }
 
-// isElection reports whether a fault is a failover in which the servers choose the new primary.
-func isElection(f facts.Fault) bool { return f.Fault == nemesis.Failover{}.Kind() && len(f.On) == 1 }
+// wasPaused reports whether a pause made one of the violation's holders overstay.
+func (v violation) wasPaused() bool {
+	return slices.ContainsFunc(v.overstays, func(o attribution.Overstay) bool { return v.PausePast(o) != nil })
+}
+
+// renewalFailed reports whether a holder's client had met a fault or lost a key before its renewals stopped.
+func (v violation) renewalFailed(holder *facts.Acquisition) bool {
+	if holder == nil {
+		return false
+	}
+	_, last := v.Span(v.Found)
+	lostKey := func(a *facts.Acquisition) bool { return len(a.Lapses) > 0 && a.Lapses[0].From < a.LeaseEnd-v.Slight() }
+	return v.Obstacle(holder.Client, "", 0, max(last, holder.LeaseEnd), v.Slight()) != "" ||
+		slices.ContainsFunc(v.AcquiresBefore(holder.Client, holder.DoneIndex), lostKey)
+}
+
+// followsFromSkew reports whether a lease fell short by no more than the servers' clocks were ahead when it was
+// granted. No clock has jumped since, so the lock has sent its own time of day.
+func (v violation) followsFromSkew() bool {
+	isAboutLength := v.check == checks.TTL || v.Kind == checker.TooLate
+	if !isAboutLength && !slices.Contains(effectsOfLoss, v.check) && v.Kind != checker.NoButDeleted || len(v.parties) == 0 {
+		return false
+	}
+	holder, margin := v.parties[0], int64(v.History.Header.TTL/20)+v.Slack()
+	skew, last := v.Skew(holder), v.parties[len(v.parties)-1]
+	if last == holder {
+		return skew > margin && v.Baseless(holder) == ""
+	}
+	return skew > margin && holder.LeaseEnd-last.Done <= skew+margin
+}

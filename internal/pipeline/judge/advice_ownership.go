@@ -88,22 +88,25 @@ func (v violation) scripted() bool {
 }
 
 // origin distinguishes the commands that may need different advice.
-func (v violation) origin() string {
-	command := v.command()
-	if command == nil {
-		return ""
-	}
-	return strings.TrimSuffix(command.Cmd, "SHA") + " " + v.operation()
-}
-
-// operation returns the call during which the command in question was sent, or "".
-func (v violation) operation() string {
+func origin(h *history.History, v *checker.Found) string {
 	i := v.Roles.Event(checker.RoleCommand)
 	if i < 0 {
 		return ""
 	}
-	client := v.History.Events[i].Server.Client
-	for _, e := range slices.Backward(v.History.Events[:i]) {
+	return strings.TrimSuffix(h.Events[i].Server.Cmd, "SHA") + " " + operationOf(h, i)
+}
+
+// operation returns the call during which the command in question was sent, or "".
+func (v violation) operation() string {
+	if i := v.Roles.Event(checker.RoleCommand); i >= 0 {
+		return operationOf(v.History, i)
+	}
+	return ""
+}
+
+func operationOf(h *history.History, command int) string {
+	client := h.Events[command].Server.Client
+	for _, e := range slices.Backward(h.Events[:command]) {
 		if e.Op != nil && e.Op.Client == client {
 			if e.Op.Type == history.Invoke {
 				return e.Op.F

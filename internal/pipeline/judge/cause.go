@@ -128,14 +128,23 @@ func newCause(p part) Cause {
 
 // explains reports whether p may be an effect of c.
 func (c Cause) explains(p part) bool {
-	switch {
-	case !checks.LeadsTo(c.Name(), NameOf(p.Result)):
+	if !checks.LeadsTo(c.Name(), NameOf(p.Result)) {
 		return false
-	case c.Severity() != checks.Bug:
-		return c.Severity() == p.severity
 	}
-	// A server's data loss is not an effect of a bug in the same run.
-	return !ByServers(Representative(p.Result))
+	cause := c.Found
+	cause.Severity = c.Severity()
+	effect := Representative(p.Result)
+	effect.Severity = p.severity
+	return mayFollow(effect, cause)
+}
+
+// mayFollow reports whether the classifications of two violations allow one to be an effect of the other. What the
+// servers caused has no other cause, and causes nothing else.
+func mayFollow(effect, cause checker.Found) bool {
+	if ByServers(effect) || ByServers(cause) {
+		return effect.Exemption == cause.Exemption
+	}
+	return cause.Severity == checks.Bug || cause.Severity == effect.Severity
 }
 
 // ByServers reports whether data loss, a failover or a server's clock caused a violation.
@@ -143,6 +152,14 @@ func ByServers(v checker.Found) bool {
 	e := ExemptionOf(v)
 	return e != nil && e.servers
 }
+
+// ByHolder reports whether a violation is a design limit because its holder outlived its lease.
+func ByHolder(v checker.Found) bool {
+	return slices.Contains([]string{"write-after-check", "fenced-write", "no-renewal", "paused-holder", "no-notification"}, v.Exemption)
+}
+
+// IsUndetermined reports whether the history cannot show who caused a violation.
+func IsUndetermined(v checker.Found) bool { return v.Exemption == undetermined }
 
 // Representative returns the first violation of a result's gravest kind.
 func Representative(r checker.Result) checker.Found {

@@ -2,15 +2,14 @@ package judge
 
 import (
 	"slices"
-	"strings"
+	"sync"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
-	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 )
 
 // Setup is what classification needs to know that a history does not record.
@@ -29,14 +28,26 @@ type Setup struct {
 	LeaseEndsFirst bool
 }
 
-// Check runs all checks on a history and classifies their violations.
-func Check(h *history.History, setup Setup) []checker.Result {
-	results := checker.Judge(h)
+// Check returns a run with the results of all checks on its history, and every violation classified.
+// The run keeps the facts of the history until [Finish].
+func Check(run Run, h *history.History, setup Setup) Run {
+	f, results := checker.JudgeInFull(h)
+	run.trace = sync.OnceValue(func() *attribution.Trace { return attribution.New(f) })
 	if why := undeclaredFixedTTL(h, results); why != "" && !setup.InvalidTTL { // a lock may replace an invalid TTL
-		return Skipped(why)
+		run.Checks = Skipped(why)
+		return run
 	}
-	Classify(h, results, setup)
-	return results
+	classify(run.trace, results, setup)
+	run.Checks = results
+	return run
+}
+
+// TraceOf returns the indexed facts of a run's history. It gathers them only if [Check] has not.
+func TraceOf(run Run, h *history.History) *attribution.Trace {
+	if run.trace != nil {
+		return run.trace()
+	}
+	return attribution.New(facts.Gather(h))
 }
 
 // WorldCheck names the only result of a run that its world could not run properly.
@@ -50,21 +61,27 @@ func Skipped(reason string) []checker.Result {
 // Classify sets the severity of every violation in results, and the title and advice of the
 // first violation of each kind, severity and command.
 func Classify(h *history.History, results []checker.Result, setup Setup) {
+	classify(func() *attribution.Trace { return TraceOf(Run{}, h) }, results, setup)
+}
+
+func classify(trace func() *attribution.Trace, results []checker.Result, setup Setup) {
 	if !slices.ContainsFunc(results, func(r checker.Result) bool { return len(r.Violations) > 0 }) {
 		return
 	}
-	run := &evidence{Setup: setup, Facts: facts.Gather(h), results: results}
-	for _, r := range results {
+	run := newEvidence(trace(), results, setup)
+	for _, r := range results { // overlaps come before the damage that they do
 		described := map[[3]string]bool{}
 		for i := range r.Violations {
-			v := violation{evidence: run, check: r.Name, Found: &r.Violations[i]}
+			v := run.investigate(r.Name, &r.Violations[i])
 			v.Severity = checks.Describe(r.Name, v.Kind).Severity
-			v.Threads = v.Threads || v.admittedByThread()
 			e := findExemption(v)
 			if e != nil {
 				v.Severity, v.Exemption = e.Severity, e.Name
 			}
-			if key := [3]string{v.Kind, v.Exemption, v.origin()}; !described[key] {
+			if r.Name == checks.Exclusion {
+				run.noteOverlap(v)
+			}
+			if key := [3]string{v.Kind, v.Exemption, origin(v.History, v.Found)}; !described[key] {
 				described[key] = true
 				v.Title, v.Fix = v.describe(e)
 			}
@@ -75,15 +92,89 @@ func Classify(h *history.History, results []checker.Result, setup Setup) {
 // evidence is what is known about one run.
 type evidence struct {
 	Setup
-	*facts.Facts
+	*attribution.Trace
 	results []checker.Result
+	// granted is true if any acquire succeeded, and isBroken if two guaranteed leases overlapped.
+	granted, isBroken bool
+	// overlaps has the classified overlap of each pair of holders, and overranByBug the holders whose overrun is a bug.
+	overlaps     map[pair]violation
+	overranByBug map[*facts.Acquisition]bool
+	// damaging has the holders that take part in a lost update or a violation of fencing.
+	damaging map[*facts.Acquisition]bool
+	// besideThread has the grants that were made while another thread of their client held the lock.
+	besideThread map[int]bool
 }
 
-// violation is one violation in the context of its run.
+// pair is two acquisitions in the order of their answers.
+type pair [2]*facts.Acquisition
+
+func newEvidence(trace *attribution.Trace, results []checker.Result, setup Setup) *evidence {
+	e := &evidence{
+		Setup: setup, Trace: trace, results: results, granted: slices.ContainsFunc(trace.Acquisitions, (*facts.Acquisition).Held),
+		overlaps: map[pair]violation{}, overranByBug: map[*facts.Acquisition]bool{},
+		damaging: map[*facts.Acquisition]bool{}, besideThread: map[int]bool{},
+	}
+	for _, r := range results {
+		e.isBroken = e.isBroken || r.Name == checks.Exclusion && KindOf(r) == checker.Broken
+		if r.Name != checks.Updates && r.Name != checks.Fencing {
+			continue
+		}
+		for i := range r.Violations {
+			for _, a := range trace.Parties(&r.Violations[i]) {
+				e.damaging[a] = true
+			}
+		}
+	}
+	return e
+}
+
+// violation is one violation with the evidence about it.
 type violation struct {
 	*evidence
 	*checker.Found
-	check string
+	check   string
+	parties []*facts.Acquisition
+	// servers is what the servers did to cause it.
+	servers attribution.Evidence
+	// overstays are the parties that acted without a lease: in an overrun, or with a late write.
+	overstays []attribution.Overstay
+}
+
+func (e *evidence) investigate(check string, found *checker.Found) violation {
+	v := violation{evidence: e, Found: found, check: check, parties: e.Parties(found), servers: e.Servers(check, found)}
+	switch {
+	case v.isOverrun():
+		v.overstays = e.Overstays(v.parties)
+	case check == checks.Updates:
+		v.overstays = e.LateAccesses(found)
+		// The damage has the cause of its writers' overlap. Without one, a late write needs no help from a server.
+		overlap, hasOverlap := v.overlap()
+		if hasOverlap || len(v.overstays) > 0 {
+			v.servers = attribution.Evidence{}
+		}
+		if hasOverlap && (ByServers(*overlap.Found) || overlap.Exemption == undetermined) {
+			v.servers = overlap.servers
+		}
+	}
+	v.Threads = v.Threads || v.Kind == checker.NeverThere && e.besideThread[v.Roles.Event(checker.RoleHolder)]
+	if v.ClientClock {
+		_, last := e.Span(found)
+		began := e.History.Events[v.Roles[checker.RoleFault]].T
+		v.ClientClock = !v.servers.Implicates() && e.WrongClock(began, max(began, last)) != nil
+	}
+	return v
+}
+
+func (e *evidence) noteOverlap(v violation) {
+	if len(v.parties) == 2 {
+		e.overlaps[pair(v.parties)] = v
+	}
+	if v.Threads {
+		e.besideThread[v.Roles.Event(checker.RoleRival)] = true
+	}
+	for _, o := range v.overstays {
+		e.overranByBug[o.Acquisition] = e.overranByBug[o.Acquisition] || isBug(*v.Found)
+	}
 }
 
 func (e *evidence) has(ability string) bool { return e.History.Header.Has(ability) }
@@ -96,19 +187,11 @@ func (e *evidence) renews() bool {
 	return e.has(impl.AbilityRenews) || slices.ContainsFunc(e.results, func(r checker.Result) bool { return r.Name == checks.Renewal && r.Applies })
 }
 
-// granted reports whether any acquire succeeded.
-func (e *evidence) granted() bool {
-	return slices.ContainsFunc(e.Acquisitions, (*facts.Acquisition).Held)
-}
-
-// any reports whether the run has a violation of a check that satisfies match.
-func (e *evidence) any(check string, match func(checker.Found) bool) bool {
-	return slices.ContainsFunc(e.results, func(r checker.Result) bool { return r.Name == check && slices.ContainsFunc(r.Violations, match) })
-}
-
-// passed reports whether a check has passed in the run.
-func (e *evidence) passed(check string) bool {
-	return slices.ContainsFunc(e.results, func(r checker.Result) bool { return r.Name == check && r.Verdict == checker.Pass })
+// isConclusive reports whether a check has passed or found violations.
+func (e *evidence) isConclusive(check string) bool {
+	return slices.ContainsFunc(e.results, func(r checker.Result) bool {
+		return r.Name == check && (r.Verdict == checker.Pass || r.Verdict == checker.Violation)
+	})
 }
 
 // acquisition returns the acquisition whose event has a role in the violation, or nil.
@@ -119,143 +202,14 @@ func (v violation) acquisition(role checker.Role) *facts.Acquisition {
 	return nil
 }
 
-// admittedByThread reports whether a grant without a key is that of a thread which was admitted
-// beside another thread of its client.
-func (v violation) admittedByThread() bool {
-	grant := v.Roles.Event(checker.RoleHolder)
-	return v.Kind == checker.NeverThere && v.any(checks.Exclusion, func(o checker.Found) bool {
-		return o.Threads && o.Roles.Event(checker.RoleRival) == grant
-	})
-}
+// isOverrun reports whether a holder outlived its lease, and would have met its rival without any server's fault.
+func (v violation) isOverrun() bool { return v.Kind == checker.Overrun || v.servers.Marginal }
 
-// faults returns the faults that had begun by the violation's last event.
-func (v violation) faults() []facts.Fault {
-	if len(v.Ops) == 0 || v.check == checks.Liveness || v.check == checks.Orphans { // these last beyond their events
-		return v.Faults
+// overlap returns the violation of mutual exclusion between the violation's two parties, if there is one.
+func (v violation) overlap() (violation, bool) {
+	if len(v.parties) != 2 {
+		return violation{}, false
 	}
-	end := v.History.Events[slices.Max(v.Ops)].T
-	return slices.DeleteFunc(slices.Clone(v.Faults), func(f facts.Fault) bool { return f.Start > end })
-}
-
-// pause returns a pause of a client while it acquired or held one of the violation's leases.
-func (v violation) pause() (facts.Fault, bool) {
-	for _, f := range v.Faults {
-		for _, a := range []*facts.Acquisition{v.acquisition(checker.RoleHolder), v.acquisition(checker.RoleRival)} {
-			if a != nil && isPause(f) && slices.Contains(f.On, a.Client) && f.Stop >= a.Invoked && f.Start <= a.BeliefEnd {
-				return f, true
-			}
-		}
-	}
-	return facts.Fault{}, false
-}
-
-func isPause(f facts.Fault) bool { return f.Fault == nemesis.Pause{}.Kind() }
-
-// pausedBeforeWrite reports whether the holder was paused when its work was done, so that no
-// notification could reach it before its write.
-func (v violation) pausedBeforeWrite() bool {
-	f, ok := v.pause()
-	if !ok {
-		return false
-	}
-	for _, e := range slices.Backward(v.History.Events[:f.StartIndex]) {
-		if e.Op != nil && slices.Contains(f.On, e.Op.Client) {
-			return slices.Contains([]string{history.Worked, history.Check, history.Write}, e.Op.F)
-		}
-	}
-	return false
-}
-
-// lostNodes returns the nodes that had lost data by the time of the violation, and those whose
-// clocks had been changed.
-func (v violation) lostNodes() (data, clocks []string) {
-	// Without a complete trace there is no record of which keys a restart or a flush removed.
-	blind := v.Untraced() != "" || len(v.History.Header.Untraced) > 0
-	for _, f := range v.faults() {
-		switch f.Fault {
-		case nemesis.Clock{}.Kind():
-			if !v.hasClockOffset() {
-				clocks = append(clocks, f.On...)
-			}
-		case nemesis.Failover{}.Kind(), history.Promotion:
-			data = append(data, f.On...)
-		case nemesis.Kill{}.Kind(), nemesis.Flush{}.Kind(), nemesis.Evict{}.Kind():
-			for _, node := range f.On {
-				if blind || slices.ContainsFunc(v.History.Events, func(e history.Event) bool {
-					return e.Server != nil && e.Server.Cmd == history.Lostkeys && e.Server.Node == node
-				}) {
-					data = append(data, node)
-				}
-			}
-		}
-	}
-	return data, clocks
-}
-
-// hasClockOffset reports whether the only fault of a strict run has set the servers' clocks before the first command.
-// That is no jump: it stands for clients whose clocks are wrong.
-func (e *evidence) hasClockOffset() bool {
-	if !e.History.Header.Strict || len(e.Faults) != 1 {
-		return false
-	}
-	// On real servers the jump takes a moment, but no lock can notice one that precedes its first command.
-	jump, commands := e.Faults[0], e.Keys.Touches
-	isFirst := jump.Start == 0 || len(commands) > 0 && jump.StartIndex < commands[0].Index
-	return jump.Fault == nemesis.Clock{}.Kind() && isFirst
-}
-
-// lostConnection reports whether a fault may have ended the connection that is the lock. Others
-// may evict a subscriber that does not answer, but PostgreSQL waits until the connection is cut.
-func (v violation) lostConnection() bool {
-	h := &v.History.Header
-	return slices.ContainsFunc(v.faults(), func(f facts.Fault) bool {
-		return h.Subscribed || h.Topology == string(cluster.Postgres) && f.Fault == nemesis.Cut{}.Kind()
-	})
-}
-
-// beyondTolerance reports whether more nodes failed than the topology is meant to survive.
-func (e *evidence) beyondTolerance(nodes ...[]string) bool {
-	tolerated := 0
-	if h := &e.History.Header; h.Topology == string(cluster.Independent) {
-		tolerated = (h.Nodes - 1) / 2
-	}
-	return len(slices.Compact(slices.Sorted(slices.Values(slices.Concat(nodes...))))) > tolerated
-}
-
-// onlyReplyMissed reports whether the run's only fault lost or delayed the reply to one command.
-func (e *evidence) onlyReplyMissed() bool {
-	if len(e.Faults) != 1 {
-		return false
-	}
-	deed := cluster.Deed(e.History.Events[e.Faults[0].StartIndex].Nemesis.Deed)
-	return deed == cluster.LoseReply || deed == cluster.DelayReply
-}
-
-// rejectedRelease returns the code of the error with which a healthy server rejected the last command
-// of a failed release, or "". A retry would get the same reply.
-func (e *evidence) rejectedRelease() string {
-	for _, a := range e.Acquisitions {
-		if len(e.Faults) > 0 || a.ReleaseDoneIndex < 0 || a.ReleaseOutcome == history.OK {
-			continue
-		}
-		code := ""
-		for _, ev := range e.History.Events[a.ReleaseIndex:a.ReleaseDoneIndex] {
-			if s := ev.Server; s != nil && s.Client == a.Client && s.Reply != "" {
-				code, _, _ = strings.Cut(s.Reply, " ")
-			}
-		}
-		if code == crossSlot || code == "WRONGTYPE" || code == "ERR" {
-			return code
-		}
-	}
-	return ""
-}
-
-const crossSlot = "CROSSSLOT"
-
-// crossesSlots reports whether a Redis Cluster refused a command because its keys are in several slots.
-func (v violation) crossesSlots() bool {
-	return slices.ContainsFunc(v.History.Events, func(e history.Event) bool {
-		return e.Server != nil && strings.HasPrefix(e.Server.Reply, crossSlot)
-	})
+	overlap, ok := v.overlaps[pair(v.parties)]
+	return overlap, ok
 }

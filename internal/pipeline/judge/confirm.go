@@ -83,11 +83,10 @@ func narrow(r checker.Result, kept []checker.Found) checker.Result {
 		return r
 	}
 	r.Kinds = maps.Clone(r.Kinds)
-	for _, v := range r.Remarks {
-		if !slices.ContainsFunc(kept, func(k checker.Found) bool { return k.Kind == v.Kind }) {
-			delete(r.Kinds, v.Kind)
-		}
-	}
+	maps.DeleteFunc(r.Kinds, func(kind string, _ int) bool {
+		isKind := func(v checker.Found) bool { return v.Kind == kind }
+		return slices.ContainsFunc(r.Remarks, isKind) && !slices.ContainsFunc(kept, isKind)
+	})
 	// A check lists its kinds gravest first.
 	if !slices.ContainsFunc(kept, func(v checker.Found) bool { return v.Kind == r.Kind }) {
 		r.Kind = slices.MinFunc(kept, func(v, w checker.Found) int {
@@ -112,7 +111,7 @@ func Recall(now, stored Run) Run {
 	now.Checks = slices.Clone(now.Checks)
 	for i, r := range now.Checks {
 		if old, ok := resultOf(stored, r.Name); ok && len(r.Violations) > 0 {
-			now.Checks[i] = recallResult(r, old, NeedsConfirmation(r, now.Expected))
+			now.Checks[i] = recallResult(now, r, old)
 		}
 	}
 	conduct, misbehaved := resultOf(stored, checks.Conduct)
@@ -130,26 +129,41 @@ func resultOf(run Run, check string) (checker.Result, bool) {
 	return run.Checks[i], true
 }
 
-func recallResult(r, old checker.Result, needsConfirmation bool) checker.Result {
+// recallResult applies a stored result to the same one, checked again. A violation that the stored result does not
+// list shares the decision about the last one of its group.
+func recallResult(now Run, r, old checker.Result) checker.Result {
+	needsConfirmation := NeedsConfirmation(r, now.Expected)
+	remarks, violations := byIdentity(old.Remarks), byIdentity(old.Violations)
+	isDismissed := map[group]bool{}
 	var kept []checker.Found
 	for _, v := range r.Violations {
-		same := func(o checker.Found) bool {
-			return o.Kind == v.Kind && slices.Equal(o.Ops, v.Ops)
+		g := now.groupOf(&v)
+		if _, ok := remarks[identity(v)]; ok && needsConfirmation {
+			isDismissed[g] = true
+		} else if stored, ok := violations[identity(v)]; ok {
+			isDismissed[g], v = false, recallViolation(v, stored)
 		}
-		if needsConfirmation && slices.ContainsFunc(old.Remarks, same) {
+		if isDismissed[g] {
 			r.Remarks = append(r.Remarks, v)
-			continue
+		} else {
+			kept = append(kept, v)
 		}
-		if i := slices.IndexFunc(old.Violations, same); i >= 0 {
-			v = recallViolation(v, old.Violations[i])
-		}
-		kept = append(kept, v)
 	}
 	r = narrow(r, kept)
 	if len(kept) == 0 { // the stored verdict is unknown if the suspicions could not be tested
 		r.Verdict, r.Reason = old.Verdict, old.Reason
 	}
 	return r
+}
+
+func identity(v checker.Found) string { return fmt.Sprint(v.Kind, v.Ops) }
+
+func byIdentity(all []checker.Found) map[string]checker.Found {
+	index := map[string]checker.Found{}
+	for _, v := range slices.Backward(all) {
+		index[identity(v)] = v
+	}
+	return index
 }
 
 func recallViolation(v, old checker.Found) checker.Found {
@@ -159,6 +173,9 @@ func recallViolation(v, old checker.Found) checker.Found {
 	}
 	// These depend on the [Setup], which is unknown without the lock. Early releases stored none.
 	if old.Severity != "" {
+		if old.Exemption != v.Exemption {
+			v.Because = old.Because
+		}
 		v.Severity, v.Exemption, v.Title, v.Fix = old.Severity, old.Exemption, old.Title, old.Fix
 	}
 	return v

@@ -6,8 +6,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/checker/facts"
-	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 )
 
@@ -46,6 +44,9 @@ const failsFast = "fails-fast"
 // untilExpiry names the exemption for a key that a fault or a timeout has left.
 const untilExpiry = "until-expiry"
 
+// undetermined names the exemption for a violation of which the history cannot show the cause.
+const undetermined = "undetermined"
+
 // exemptions is the complete list. The first rule that applies wins.
 var exemptions = []Exemption{{
 	Name: "invalid-ttl", Severity: checks.Limit, Waiver: Omitted,
@@ -56,49 +57,37 @@ var exemptions = []Exemption{{
 	Name: "no-retries", Severity: checks.Limit, Waiver: Omitted,
 	Title:   "with a retry count below one the lock is never granted",
 	Reason:  "a lock that never grants anything has refused the retry count, if late",
-	applies: func(v violation) bool { return v.NoRetries && v.Kind == checker.NoGrant && !v.granted() },
+	applies: func(v violation) bool { return v.NoRetries && v.Kind == checker.NoGrant && !v.granted },
 }, {
 	Name: "hash-tag", Severity: checks.Limit,
 	Title:   "in a Redis Cluster the lock works only if its name has a hash tag, as in {orders}",
 	Reason:  "its keys are otherwise in different slots; every acquire then fails with CROSSSLOT, so no harm goes unnoticed",
-	applies: func(v violation) bool { return v.Kind == checker.NoGrant && !v.granted() && v.crossesSlots() },
+	applies: func(v violation) bool { return v.Kind == checker.NoGrant && !v.granted && v.crossesSlots() },
 }, {
 	Name: "clock-jump", Severity: checks.Limit, Waiver: InSearch, servers: true,
-	Title:  "a jump of the server's clock ends a lease early",
-	Reason: "leases expire by the server's clock; no lock survives a jump on its only node or on a majority",
-	applies: func(v violation) bool {
-		data, clocks := v.lostNodes()
-		return followsFromLoss(v) && len(clocks) > 0 && v.beyondTolerance(data, clocks)
-	},
+	Title:   "a jump of the server's clock ends a lease early",
+	Reason:  "leases expire by the server's clock; no lock survives a jump on its only node or on a majority",
+	applies: func(v violation) bool { return v.byServers() && v.byClock() && v.BeyondTolerance(v.servers.Acts) },
 }, {
 	Name: "data-loss", Severity: checks.Limit, Waiver: InSearch, servers: true,
-	Title:  "a server that loses its data (restart, failover, flush) admits a second holder",
-	Reason: "no lock survives the loss of its key on its only node or on a majority",
-	applies: func(v violation) bool {
-		data, _ := v.lostNodes()
-		return followsFromLoss(v) && v.beyondTolerance(data)
-	},
+	Title:   "a server that loses its data (restart, failover, flush) admits a second holder",
+	Reason:  "no lock survives the loss of its key on its only node or on a majority",
+	applies: func(v violation) bool { return v.byServers() && v.BeyondTolerance(v.servers.Acts) },
 }, {
 	Name: "vote-loss", Severity: checks.Limit, servers: true,
-	Title:  "one node that loses its data or whose clock jumps can break a bare majority",
-	Reason: "Redlock assumes that clocks do not jump, and that a node syncs every write or stays down for a TTL",
-	applies: func(v violation) bool {
-		data, clocks := v.lostNodes()
-		return followsFromLoss(v) && len(data)+len(clocks) > 0
-	},
+	Title:   "one node that loses its data or whose clock jumps can break a bare majority",
+	Reason:  "Redlock assumes that clocks do not jump, and that a node syncs every write or stays down for a TTL",
+	applies: violation.byServers,
 }, {
 	Name: "connection-loss", Severity: checks.Limit, Waiver: InSearch,
 	Title:   "the lock is held by a connection: if that breaks or stops answering, a second holder is admitted at once",
 	Reason:  "a subscription or an advisory lock has no lease during which its holder could notice the loss",
-	applies: func(v violation) bool { return followsFromLoss(v) && v.lostConnection() },
+	applies: violation.lostConnection,
 }, {
 	Name: "notice-after-data-loss", Severity: checks.Limit, Waiver: InSuiteSearch,
-	Title:  "after a server loses the key, the holder is told only when its lease ends",
-	Reason: "once the key is gone a second client can acquire it, however soon the holder is told",
-	applies: func(v violation) bool {
-		data, clocks := v.lostNodes()
-		return v.Kind == checker.LateNotice && v.beyondTolerance(data, clocks)
-	},
+	Title:   "after a server loses the key, the holder is told only when its lease ends",
+	Reason:  "once the key is gone a second client can acquire it, however soon the holder is told",
+	applies: func(v violation) bool { return v.Kind == checker.LateNotice && v.citeServers() },
 }, {
 	Name: "write-after-check", Severity: checks.Limit, Waiver: InSearch,
 	Title:  "no fencing token: a holder that is paused after checking its lease writes late",
@@ -107,44 +96,46 @@ var exemptions = []Exemption{{
 		if v.has(impl.AbilityFence) || !v.notifies() {
 			return false
 		}
-		return v.check == checks.Updates && slices.ContainsFunc(v.Faults, isPause) && !v.any(checks.Exclusion, isBug) ||
-			v.Kind == checker.Overrun && !v.has(impl.AbilityUntil) && v.pausedBeforeWrite()
+		if v.check == checks.Updates {
+			return !v.followsBug() && v.pausePast() != nil
+		}
+		pause := v.pausePast()
+		return pause != nil && !v.has(impl.AbilityUntil) && v.PausedAfterWork(pause)
 	},
 }, {
 	Name: "fenced-write", Severity: checks.Limit, Waiver: Everywhere,
 	Title:  "a holder that is paused past its lease continues, but its fencing token keeps it from doing harm",
 	Reason: "a loss notification cannot reach a paused holder, and the resource accepted no stale write",
 	applies: func(v violation) bool {
-		if v.Kind != checker.Overrun || !v.has(impl.AbilityFence) || !v.has(impl.AbilityLost) || v.has(impl.AbilityUntil) {
-			return false
-		}
-		_, paused := v.pause()
-		return paused && v.History.Header.Resource == "guarded" && v.passed(checks.Updates) && v.passed(checks.Fencing)
+		isFenced := v.has(impl.AbilityFence) && v.has(impl.AbilityLost) && !v.has(impl.AbilityUntil)
+		return v.isOverrun() && isFenced && v.didNoDamage() && v.pausePast() != nil
 	},
 }, {
 	Name: "no-renewal", Severity: checks.Limit,
 	Title:   "no renewal: work or a pause that outlasts the TTL is unprotected",
 	Reason:  "the lock neither renews its lease nor reports its end, so the holder cannot know that it is over",
-	applies: func(v violation) bool { return v.Kind == checker.Overrun && !v.notifies() && !v.renews() },
+	applies: func(v violation) bool { return v.isOverrun() && !v.notifies() && !v.renews() },
 }, {
 	Name: "paused-holder", Severity: checks.Limit,
-	Title:  "a holder that is paused past its lease continues as if it held the lock",
-	Reason: "no lease survives a pause longer than itself, unless the lock reports its end in advance",
-	applies: func(v violation) bool {
-		_, paused := v.pause()
-		return v.Kind == checker.Overrun && !v.has(impl.AbilityUntil) && paused
-	},
+	Title:   "a holder that is paused past its lease continues as if it held the lock",
+	Reason:  "no lease survives a pause longer than itself, unless the lock reports its end in advance",
+	applies: func(v violation) bool { return v.isOverrun() && !v.has(impl.AbilityUntil) && v.pausePast() != nil },
+}, {
+	Name: undetermined, Severity: checks.Limit, Waiver: InSearch,
+	Title:   "cause unknown: a server's fault may explain it, but no trace shows whether it does",
+	Reason:  "the lock is neither accused nor cleared: unless the scenario expects the violation, the check `cause` is unknown",
+	applies: func(v violation) bool { return v.cite(v.servers.Doubt) },
 }, {
 	Name: "no-notification", Severity: checks.Limit,
 	Title:   "no loss notification: a holder that cannot renew keeps working after its lease",
 	Reason:  "a fault kept the lock from renewing, and it has no way to tell its holder",
-	applies: func(v violation) bool { return v.Kind == checker.Overrun && !v.notifies() && len(v.faults()) > 0 },
+	applies: func(v violation) bool { return v.isOverrun() && !v.notifies() && v.couldNotRenew() },
 }, {
 	Name: "slow-grant", Severity: checks.Limit,
 	Title:  "a reply that takes longer than the TTL grants a lease that has already ended",
 	Reason: "to a holder that is not told when its lease ends, this is the same as a pause just after the grant",
 	applies: func(v violation) bool {
-		return v.Kind == checker.OverAtGrant && !v.has(impl.AbilityUntil) && (v.Quorum() <= 1 || slices.ContainsFunc(v.Faults, isPause))
+		return v.Kind == checker.OverAtGrant && !v.has(impl.AbilityUntil) && (v.Quorum() <= 1 || v.pausedInAcquire())
 	},
 }, {
 	Name: "expired-grant", Severity: checks.Availability,
@@ -152,12 +143,9 @@ var exemptions = []Exemption{{
 	applies: func(v violation) bool { return v.Kind == checker.OverAtGrant && v.has(impl.AbilityUntil) },
 }, {
 	Name: "unfenced-write", Severity: checks.Limit,
-	Title:  "a write that is sent or arrives after its lease overwrites the next holder's",
-	Reason: "only a resource that checks fencing tokens can reject a late write",
-	applies: func(v violation) bool {
-		overlap := v.any(checks.Exclusion, func(checker.Found) bool { return true })
-		return v.check == checks.Updates && !v.any(checks.Exclusion, isBug) && (overlap || len(v.Faults) > 0)
-	},
+	Title:   "a write that is sent or arrives after its lease overwrites the next holder's",
+	Reason:  "only a resource that checks fencing tokens can reject a late write",
+	applies: func(v violation) bool { return v.check == checks.Updates && !v.followsBug() && v.wroteLate() },
 }, {
 	Name: "lock-order", Severity: checks.Limit,
 	Title:   "callers that take two locks in opposite orders wait for each other",
@@ -175,20 +163,12 @@ var exemptions = []Exemption{{
 	applies: recoversFromFailingFast,
 }, {
 	Name: "unacknowledged-key", Severity: checks.Availability, Waiver: InSuiteSearch,
-	Reason: "a single vote blocks nobody, and an owner that is a connection cannot clean up after losing it",
-	applies: func(v violation) bool {
-		return (v.Quorum() > 1 || v.Sessions) && v.onlyReplyMissed() && (v.Kind == checker.Orphan || blockedWithinTTL(v))
-	},
+	Reason:  "a single vote blocks nobody, and an owner that is a connection cannot clean up after losing it",
+	applies: func(v violation) bool { return (v.Quorum() > 1 || v.Sessions) && v.missedReply() },
 }, {
 	Name: untilExpiry, Severity: checks.Availability,
-	Reason: "after a fault or a timeout the lock is unavailable, but only until its key expires",
-	applies: func(v violation) bool {
-		if v.rejectedRelease() != "" {
-			return false
-		}
-		disturbed := len(v.faults()) > 0 || slices.ContainsFunc(v.Acquisitions, timedOut)
-		return disturbed && (v.Kind == checker.Orphan || v.Kind == checker.RefusedFree) || blockedWithinTTL(v)
-	},
+	Reason:  "after a fault or a timeout the lock is unavailable, but only until its key expires",
+	applies: violation.blockedUntilExpiry,
 }}
 
 // Exemptions returns the table of exemptions.
@@ -200,7 +180,14 @@ func ExemptionOf(v checker.Found) *Exemption {
 }
 
 func findExemption(v violation) *Exemption {
-	return exemptionWhere(func(e *Exemption) bool { return e.applies(v) })
+	e := exemptionWhere(func(e *Exemption) bool {
+		v.Because = nil // a rule cites its evidence as it finds it
+		return e.applies(v)
+	})
+	if e == nil {
+		v.Because = nil
+	}
+	return e
 }
 
 func exemptionWhere(match func(*Exemption) bool) *Exemption {
@@ -226,55 +213,6 @@ func harmless(v checker.Found) bool {
 
 func isBug(v checker.Found) bool { return v.Severity == checks.Bug }
 
-// timedOut reports whether a call ended without a definite answer from the server.
-func timedOut(a *facts.Acquisition) bool {
-	return a.Outcome == history.Info || a.ReleaseOutcome == history.Info
-}
-
-// blockedWithinTTL reports whether a free lock was refused for longer than a bound that is
-// itself within one TTL. A longer outage also violates the usual bound of two TTLs.
-func blockedWithinTTL(v violation) bool {
-	return v.Kind == checker.NoGrant && v.History.Header.LivenessBound <= v.History.Header.TTL
-}
-
-// recoversFromFailingFast reports whether the refusals of a free lock followed a fault and were
-// all decided without a command, and each refused client later asked the server again. The calls
-// at both ends are left out: the first may have met the fault, and the last another holder.
-func recoversFromFailingFast(v violation) bool {
-	if v.Kind != checker.NoGrant && v.Kind != checker.ShutOut || !v.Complete() {
-		return false
-	}
-	first, last := v.acquisition(checker.RoleVictim), slices.Max(v.Ops)
-	if first == nil || !slices.ContainsFunc(v.Faults, func(f facts.Fault) bool { return f.Start <= first.Done }) {
-		return false
-	}
-	var failedFast, granted bool
-	dead := map[string]bool{}
-	for _, a := range v.Acquisitions {
-		asked := len(v.Keys.During(a)) > 0
-		switch {
-		case a.Lock != first.Lock || a.InvokeIndex <= first.InvokeIndex:
-		case a.InvokeIndex >= last || a.Pending() || a.DoneIndex > last:
-			granted = granted || a.Held()
-			dead[a.Client] = dead[a.Client] && !asked
-		case v.Kind == checker.ShutOut && a.Client != first.Client:
-		case asked:
-			return false
-		default:
-			failedFast, dead[a.Client] = true, true
-		}
-	}
-	return failedFast && granted && !slices.ContainsFunc(v.Clients(), func(client string) bool { return dead[client] })
-}
-
-// followsFromLoss reports whether losing the key explains the violation: another client is
-// admitted, with all that follows, and a release finds only some of its keys. Deleting the
-// other client's key, extending a lost lease and never reporting the loss remain bugs.
-func followsFromLoss(v violation) bool {
-	return v.Kind == checker.NoButDeleted || slices.Contains(
-		[]string{checks.Exclusion, checks.Updates, checks.Fencing, checks.Linearizability, checks.Lease, checks.Order}, v.check)
-}
-
 // followsFromInvalidTTL reports whether some reasonable treatment of an invalid TTL explains
 // the violation.
 func followsFromInvalidTTL(v violation) bool {
@@ -287,11 +225,11 @@ func followsFromInvalidTTL(v violation) bool {
 	case checks.Liveness:
 		// A lock that deducts its round trip from so short a lease grants it only now and then.
 		isShorterThanRoundTrip := v.History.Header.TTL < time.Millisecond
-		return v.Kind == checker.NoGrant && (!v.granted() || isShorterThanRoundTrip)
+		return v.Kind == checker.NoGrant && (!v.granted || isShorterThanRoundTrip)
 	case checks.TTL:
 		return v.Kind != checker.NoTTL && v.Kind != checker.Gone
 	case checks.Exclusion, checks.Updates:
-		return !v.any(checks.Exclusion, func(f checker.Found) bool { return f.Kind == checker.Broken })
+		return !v.isBroken
 	}
 	return true
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 )
 
 // ConfirmLease judges a run whose key outlasts the TTL, if the lease does not. A lock may keep the
@@ -41,11 +42,11 @@ func withheldResults(run Run, h *history.History, setup Setup) []checker.Result 
 	if _, skipped := resultOf(run, WorldCheck); !skipped || run.HistorySHA256 == "" { // without a hash, the world has skipped it
 		return nil
 	}
-	results := checker.Judge(h)
+	_, results := checker.JudgeInFull(h)
 	if undeclaredFixedTTL(h, results) == "" {
 		return nil
 	}
-	Classify(h, results, setup)
+	classify(func() *attribution.Trace { return TraceOf(run, h) }, results, setup)
 	return results
 }
 

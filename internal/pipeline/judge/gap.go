@@ -92,7 +92,7 @@ func (r *Report) gapState(g Gap) State {
 		return New
 	case r.Mode == ModeTest, r.Mode == ModeExplore:
 		return Tolerated
-	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check):
+	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(append(checks.Names(), CauseCheck), g.Check):
 		return Tolerated // the run was judged, and one check found nothing to judge in it
 	}
 	return New

@@ -3,6 +3,7 @@ package judge
 import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 )
 
 // Run is one judged run. Its JSON form is the verdict format.
@@ -53,6 +54,9 @@ type Run struct {
 	Leaks []string `json:"leaks,omitempty"`
 	// Repeat is the command that reproduces the run.
 	Repeat string `json:"repeat"`
+
+	// trace returns the facts of the history. It is set from [Check] to [Finish].
+	trace func() *attribution.Trace
 }
 
 // failed reports whether the harness or a check failed.

@@ -1,0 +1,240 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
+)
+
+// CauseCount is one cause of a run, with all violations that it explains.
+type CauseCount struct {
+	// Key is the same in every run that shows the cause; see [CauseKey].
+	Key      string
+	Title    string
+	Severity checks.Severity
+	// Count is the number of violations, effects and unlisted ones included. ByName divides it by "check: kind".
+	Count  int
+	ByName map[string]int
+	// Violations are those that the run lists. The first represents the cause, and effects come last.
+	Violations []Violation
+}
+
+// Violation is a violation with the name of its check.
+type Violation struct {
+	Check string
+	checker.Found
+}
+
+func (v Violation) name() string { return checks.Name(v.Check, cmp.Or(v.Kind, v.Check)) }
+
+// CauseKey returns the key of a violation's cause. It is the exemption for a design limit, such as "data-loss", and
+// otherwise "check: kind", followed by the exemption if there is one. An effect has the key of its incident's cause.
+func CauseKey(check string, v checker.Found) string {
+	name := Violation{check, v}.name()
+	switch {
+	case v.EffectOf != "":
+		return v.EffectOf
+	case v.Exemption == "":
+		return name
+	case v.Severity == checks.Limit:
+		return v.Exemption
+	}
+	return fmt.Sprintf("%s (%s)", name, v.Exemption)
+}
+
+// CountCauses returns every cause of a judged run, expected or not: the most severe first, and then the most frequent.
+func CountCauses(r Run) []CauseCount {
+	var all []CauseCount
+	for _, result := range Violated(r.Checks) {
+		for _, found := range result.Violations {
+			v, key := Violation{result.Name, found}, CauseKey(result.Name, found)
+			i := slices.IndexFunc(all, func(c CauseCount) bool { return c.Key == key })
+			if i < 0 {
+				i, all = len(all), append(all, CauseCount{Key: key, ByName: map[string]int{}})
+			}
+			c := &all[i]
+			c.Count += 1 + v.Unlisted
+			c.ByName[v.name()] += 1 + v.Unlisted
+			c.Violations = append(c.Violations, v)
+		}
+	}
+	for i := range all {
+		c := &all[i]
+		slices.SortStableFunc(c.Violations, func(a, b Violation) int { return cmp.Compare(a.distance(), b.distance()) })
+		first := Cause{Check: c.Violations[0].Check, Kind: c.Violations[0].Kind, Found: c.Violations[0].Found}
+		c.Title, c.Severity = first.Title(), first.Severity()
+	}
+	if r.Error == "" && len(r.Leaks) > 0 {
+		leak := Violation{LeakCheck, violationOf(r, Finding{Check: LeakCheck, Kind: LeakKind})}
+		all = append(all, CauseCount{
+			Key: leak.name(), Title: checks.Describe(LeakCheck, LeakKind).Title, Severity: checks.Bug,
+			Count: len(r.Leaks), ByName: map[string]int{leak.name(): len(r.Leaks)}, Violations: []Violation{leak},
+		})
+	}
+	slices.SortStableFunc(all, func(a, b CauseCount) int {
+		return cmp.Or(a.Severity.Compare(b.Severity), cmp.Compare(b.Count, a.Count), cmp.Compare(a.Key, b.Key))
+	})
+	return all
+}
+
+// distance ranks the violations of a cause by how well they represent it.
+func (v Violation) distance() int {
+	switch {
+	case v.EffectOf != "":
+		return 2
+	case v.Title == "":
+		return 1
+	}
+	return 0
+}
+
+// CauseCheck names the result of a run that has violations whose cause its history cannot show.
+const CauseCheck = "cause"
+
+// Finish completes a run after its suspicions have been confirmed. It links each effect to the cause of its
+// incident, and only then shortens the lists of violations, so that no cause is left out.
+func Finish(run Run) Run {
+	if run.trace == nil {
+		return run
+	}
+	run.Checks = slices.Clone(run.Checks)
+	if len(Violated(run.Checks)) > 0 {
+		linkEffects(run.trace(), run.Checks)
+	}
+	doubt := ""
+	for i, r := range run.Checks {
+		for _, v := range r.Violations {
+			if doubt == "" && v.Exemption == undetermined && !Met(r, run.Expected) && len(v.Because) > 0 {
+				doubt = v.Because[0]
+			}
+		}
+		r.Remarks = run.shorten(r.Remarks)
+		run.Checks[i] = r.Shortened(run.shorten(r.Violations))
+	}
+	run.trace = nil
+	if doubt != "" {
+		run.Checks = append(run.Checks, checker.Result{Name: CauseCheck, Verdict: checker.Unknown, Applies: true, Reason: doubt})
+		return Conclude(run)
+	}
+	return run
+}
+
+// group is the violations of a check that have one classification, and so share their description and confirmation.
+type group struct{ kind, exemption, origin, effectOf string }
+
+func (r *Run) groupOf(v *checker.Found) group {
+	g := group{kind: v.Kind, exemption: v.Exemption, effectOf: v.EffectOf}
+	if r.trace != nil {
+		g.origin = origin(r.trace().History, v)
+	}
+	return g
+}
+
+// shorten returns the first [checker.MaxReported] violations, with as many of each group as of any other.
+// The last one of a group counts those that are left out.
+func (r *Run) shorten(all []checker.Found) []checker.Found {
+	if len(all) <= checker.MaxReported {
+		return all
+	}
+	groups, sizes := make([]group, len(all)), map[group]int{}
+	for i := range all {
+		groups[i] = r.groupOf(&all[i])
+		sizes[groups[i]]++
+	}
+	share := max(1, checker.MaxReported/len(sizes))
+	var kept []checker.Found
+	listed := map[group]int{}
+	for i, v := range all {
+		g := groups[i]
+		if listed[g]++; listed[g] == share {
+			v.Unlisted = sizes[g] - share
+		}
+		if listed[g] <= share {
+			kept = append(kept, v)
+		}
+	}
+	return kept
+}
+
+// linked is a violation whose cause is known.
+type linked struct {
+	check string
+	*checker.Found
+	// at is the time of its first event.
+	at int64
+}
+
+func (l linked) name() string { return Violation{l.check, checker.Found{Kind: l.Kind}}.name() }
+
+func (l linked) explains(effect linked) bool {
+	return checks.LeadsTo(l.name(), effect.name()) && mayFollow(*effect.Found, *l.Found)
+}
+
+// linkEffects sets EffectOf for each violation that follows from another one about the same acquisition.
+//
+//	1  c1's release deletes c2's key          ownership: foreign-delete
+//	2  c3 is granted the lock beside c2       its effect, and so is the update that they lose
+//	9  c1 outlives its lease beside c3        another incident, with a cause of its own
+func linkEffects(trace *attribution.Trace, results []checker.Result) {
+	var all []linked
+	for n := range results {
+		r := &results[n]
+		r.Violations = slices.Clone(r.Violations)
+		for i := range r.Violations {
+			first, _ := trace.Span(&r.Violations[i])
+			all = append(all, linked{r.Name, &r.Violations[i], first})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b linked) int {
+		return cmp.Or(a.Severity.Compare(b.Severity), checks.CausesFirst(a.name(), b.name()))
+	})
+	// Of the violations with one name and cause, an acquisition needs only the first as a candidate.
+	about := map[*facts.Acquisition][]linked{}
+	var blocking []linked
+	for _, v := range all {
+		parties := trace.Parties(v.Found)
+		var candidates []linked
+		for _, a := range parties {
+			candidates = append(candidates, about[a]...)
+		}
+		if v.check == checks.Liveness { // those who wait have nothing to do with the key that blocks them
+			candidates = append(candidates, blockersOf(trace, v, blocking)...)
+		}
+		if i := slices.IndexFunc(candidates, func(c linked) bool { return c.explains(v) }); i >= 0 {
+			if key := CauseKey(candidates[i].check, *candidates[i].Found); key != CauseKey(v.check, *v.Found) {
+				v.EffectOf = key
+			}
+		}
+		isSame := func(o linked) bool { return o.Kind == v.Kind && o.Exemption == v.Exemption && o.EffectOf == v.EffectOf }
+		for _, a := range parties {
+			if !slices.ContainsFunc(about[a], isSame) {
+				about[a] = append(about[a], v)
+			}
+		}
+		if v.check != checks.Liveness && checks.Suspicion(v.check, v.Kind) && checks.Predicts(v.Kind, checks.Liveness) {
+			blocking = append(blocking, v)
+		}
+	}
+}
+
+// blockersOf returns the violations that left a key which can have been there during a wait.
+func blockersOf(trace *attribution.Trace, wait linked, blocking []linked) (all []linked) {
+	_, end := trace.Span(wait.Found)
+	for _, v := range blocking {
+		_, last := trace.Span(v.Found)
+		if v.at <= end && (OutlastsTTL(v.Kind) || last+int64(trace.History.Header.TTL) >= wait.at) {
+			all = append(all, v)
+		}
+	}
+	return all
+}
+
+// OutlastsTTL reports whether a kind of violation leaves a key that can block the lock for longer than a TTL.
+func OutlastsTTL(kind string) bool {
+	return slices.Contains([]string{checker.NoTTL, checker.NoTTLKey, checker.TooLong, checker.LeftForEver}, kind)
+}
