@@ -2,7 +2,6 @@ package judge
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -11,86 +10,90 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 )
 
-// CauseCount is one cause of a run, with all violations that it explains.
-type CauseCount struct {
-	// Key is the same in every run that shows the cause; see [CauseKey].
+// Incidents are the violations of a run that have one cause.
+type Incidents struct {
+	// Key identifies the cause across runs; see [causeKey].
 	Key      string
 	Title    string
+	Fix      string
 	Severity checks.Severity
 	// Count is the number of violations, effects and unlisted ones included. ByName divides it by "check: kind".
 	Count  int
 	ByName map[string]int
 	// Violations are those that the run lists. The first represents the cause, and effects come last.
-	Violations []Violation
+	Violations []checker.Found
 }
 
-// Violation is a violation with the name of its check.
-type Violation struct {
-	Check string
-	checker.Found
-}
-
-func (v Violation) name() string { return checks.Name(v.Check, cmp.Or(v.Kind, v.Check)) }
-
-// CauseKey returns the key of a violation's cause. It is the exemption for a design limit, such as "data-loss", and
-// otherwise "check: kind", followed by the exemption if there is one. An effect has the key of its incident's cause.
-func CauseKey(check string, v checker.Found) string {
-	name := Violation{check, v}.name()
+// causeKey returns the key of a violation's cause, which is fit for a file name. It is the exemption of a design
+// limit, such as "data-loss", and otherwise the kind with its exemption, such as "orphan" or "orphan-until-expiry".
+// An effect has the key of its incident's cause.
+func causeKey(check string, v checker.Found) string {
+	kind := cmp.Or(v.Kind, check)
 	switch {
 	case v.EffectOf != "":
 		return v.EffectOf
-	case v.Exemption == "":
-		return name
-	case v.Severity == checks.Limit:
+	case v.Exemption != "" && v.Severity == checks.Limit:
 		return v.Exemption
+	case v.Exemption != "":
+		return kind + "-" + v.Exemption
+	case ExemptionOf(checker.Found{Exemption: kind}) != nil: // a kind and an exemption share the name unfenced-write
+		return check + "-" + kind
 	}
-	return fmt.Sprintf("%s (%s)", name, v.Exemption)
+	return kind
 }
 
-// CountCauses returns every cause of a judged run, expected or not: the most severe first, and then the most frequent.
-func CountCauses(r Run) []CauseCount {
-	var all []CauseCount
-	for _, result := range Violated(r.Checks) {
-		for _, found := range result.Violations {
-			v, key := Violation{result.Name, found}, CauseKey(result.Name, found)
-			i := slices.IndexFunc(all, func(c CauseCount) bool { return c.Key == key })
-			if i < 0 {
-				i, all = len(all), append(all, CauseCount{Key: key, ByName: map[string]int{}})
-			}
-			c := &all[i]
-			c.Count += 1 + v.Unlisted
-			c.ByName[v.name()] += 1 + v.Unlisted
-			c.Violations = append(c.Violations, v)
+// IncidentsOf returns every cause of the violations that a run's scenario does not expect: the most severe first,
+// and then the most frequent.
+func IncidentsOf(r Run) []Incidents {
+	var all []Incidents
+	var representatives []Cause
+	add := func(check string, v checker.Found, count int) {
+		key, cause := causeKey(check, v), Cause{Check: check, Kind: cmp.Or(v.Kind, check), Found: v}
+		i := slices.IndexFunc(all, func(c Incidents) bool { return c.Key == key })
+		if i < 0 {
+			i, all = len(all), append(all, Incidents{Key: key, ByName: map[string]int{}})
+			representatives = append(representatives, cause)
+		}
+		all[i].Count += count
+		all[i].ByName[cause.Name()] += count
+		all[i].Violations = append(all[i].Violations, v)
+		if compareDistance(v, representatives[i].Found) < 0 {
+			representatives[i] = cause
 		}
 	}
-	for i := range all {
-		c := &all[i]
-		slices.SortStableFunc(c.Violations, func(a, b Violation) int { return cmp.Compare(a.distance(), b.distance()) })
-		first := Cause{Check: c.Violations[0].Check, Kind: c.Violations[0].Kind, Found: c.Violations[0].Found}
-		c.Title, c.Severity = first.Title(), first.Severity()
+	for _, result := range Violated(r.Checks) {
+		if Met(result, r.Expected) {
+			continue
+		}
+		for _, v := range result.Violations {
+			add(result.Name, v, 1+v.Unlisted)
+		}
 	}
 	if r.Error == "" && len(r.Leaks) > 0 {
-		leak := Violation{LeakCheck, violationOf(r, Finding{Check: LeakCheck, Kind: LeakKind})}
-		all = append(all, CauseCount{
-			Key: leak.name(), Title: checks.Describe(LeakCheck, LeakKind).Title, Severity: checks.Bug,
-			Count: len(r.Leaks), ByName: map[string]int{leak.name(): len(r.Leaks)}, Violations: []Violation{leak},
-		})
+		add(LeakCheck, violationOf(r, Finding{Check: LeakCheck, Kind: LeakKind}), len(r.Leaks))
 	}
-	slices.SortStableFunc(all, func(a, b CauseCount) int {
+	for i, cause := range representatives {
+		slices.SortStableFunc(all[i].Violations, compareDistance)
+		all[i].Title, all[i].Fix, all[i].Severity = cause.Title(), cause.Advice(), cause.Severity()
+	}
+	slices.SortStableFunc(all, func(a, b Incidents) int {
 		return cmp.Or(a.Severity.Compare(b.Severity), cmp.Compare(b.Count, a.Count), cmp.Compare(a.Key, b.Key))
 	})
 	return all
 }
 
-// distance ranks the violations of a cause by how well they represent it.
-func (v Violation) distance() int {
-	switch {
-	case v.EffectOf != "":
-		return 2
-	case v.Title == "":
-		return 1
+// compareDistance orders the violations of a cause by how well they represent it.
+func compareDistance(a, b checker.Found) int {
+	distance := func(v checker.Found) int {
+		switch {
+		case v.EffectOf != "":
+			return 2
+		case v.Title == "":
+			return 1
+		}
+		return 0
 	}
-	return 0
+	return distance(a) - distance(b)
 }
 
 // CauseCheck names the result of a run that has violations whose cause its history cannot show.
@@ -169,7 +172,7 @@ type linked struct {
 	at int64
 }
 
-func (l linked) name() string { return Violation{l.check, checker.Found{Kind: l.Kind}}.name() }
+func (l linked) name() string { return checks.Name(l.check, l.Kind) }
 
 func (l linked) explains(effect linked) bool {
 	return checks.LeadsTo(l.name(), effect.name()) && mayFollow(*effect.Found, *l.Found)
@@ -206,7 +209,7 @@ func linkEffects(trace *attribution.Trace, results []checker.Result) {
 			candidates = append(candidates, blockersOf(trace, v, blocking)...)
 		}
 		if i := slices.IndexFunc(candidates, func(c linked) bool { return c.explains(v) }); i >= 0 {
-			if key := CauseKey(candidates[i].check, *candidates[i].Found); key != CauseKey(v.check, *v.Found) {
+			if key := causeKey(candidates[i].check, *candidates[i].Found); key != causeKey(v.check, *v.Found) {
 				v.EffectOf = key
 			}
 		}
