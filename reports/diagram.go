@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
 // timelineDiagram is a lane diagram under construction.
@@ -145,11 +146,17 @@ func (p *timelineDiagram) header() string {
 	return s
 }
 
-// findOverlaps collects the overlaps that are visible in the frame.
+// findOverlaps collects the overlaps that are visible in the frame. That of the first incident comes first.
 func (p *timelineDiagram) findOverlaps(results []checker.Result) {
 	for _, o := range Overlaps(p.facts, results) {
 		if slices.ContainsFunc(o.Times, func(i facts.Interval) bool { return p.shows(i.From, i.To) }) {
 			p.overlaps = append(p.overlaps, o)
+		}
+	}
+	x, _ := incident.First(results)
+	for _, own := range Overlaps(p.facts, x.Results()) {
+		if i := slices.IndexFunc(p.overlaps, func(o Overlap) bool { return slices.Equal(o.Holds, own.Holds) }); i > 0 {
+			p.overlaps[0], p.overlaps[i] = p.overlaps[i], p.overlaps[0]
 		}
 	}
 }

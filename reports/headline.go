@@ -11,7 +11,7 @@ import (
 // Plainly returns one sentence that describes how a run ended: the harm done in the incident of its most
 // severe cause, or else that cause's title.
 func Plainly(r Run) string {
-	causes := explainAll(r)
+	causes := explainIncidents(r)
 	switch {
 	case len(causes) > 0:
 	case r.Verdict == checker.Pass:

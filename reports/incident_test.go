@@ -27,11 +27,12 @@ func threeIncidents(losses, overlaps []int) (Run, *history.History) {
 		end := s.op(at+4, "c2", acq+1, history.Release, history.Invoke)
 		lost = append(lost, checker.Found{
 			Kind: checker.DataLost, Severity: checks.Limit, Summary: "the " + name + " loss.",
-			Ops: []int{holder, holder + 1}, Roles: checker.Roles{checker.RoleLoss: holder + 1},
+			Shown:     &checker.Shown{Check: checks.Exclusion, Kind: checker.Broken, Seen: "two holders."},
+			Exemption: "data-loss", Ops: []int{holder, holder + 1}, Roles: checker.Roles{checker.RoleLoss: holder + 1},
 		})
 		broken = append(broken, checker.Found{
 			Kind: checker.Broken, Severity: checks.Limit, Summary: "the " + name + " overlap.",
-			Ops: []int{holder, rival, end},
+			Exemption: "data-loss", Ops: []int{holder, rival, end},
 		})
 	}
 	for _, n := range losses {
@@ -58,7 +59,10 @@ func TestTextDescribesOneIncident(t *testing.T) {
 		},
 		"the incident did no harm": {
 			losses: []int{0, 2}, overlaps: []int{2},
-			want:     []string{"The first loss.", "In another incident: The third overlap.", "Who held the lock, 97."},
+			want: []string{
+				"The first loss.", "Confirmed by another incident", "In another incident: The third overlap.",
+				"Who held the lock, 97.",
+			},
 			unwanted: []string{twoHolders},
 		},
 	} {

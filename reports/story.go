@@ -86,19 +86,23 @@ func Tell(r Run, most int) Story {
 // explainIncidents describes each cause of a run by one incident. If that incident did no harm but another did, the
 // sentence about the harm states so.
 func explainIncidents(r Run) []Explained {
-	all := explainAll(r)
-	for i, shown := range incident.All(r) {
-		x := &all[i]
-		if len(shown.Effects) == 0 {
+	var all []Explained
+	for _, shown := range incident.All(r) {
+		x := explain(r, shown.Cause, shown.Expected)
+		x.Minor = x.Severity == checks.Limit && len(all) > 0 && all[0].Severity != checks.Limit
+		switch {
+		case len(shown.Effects) > 0:
+			x.Harm = upper(firstLine(judge.Representative(shown.Effects[0]).Summary))
+		case len(shown.Cause.LedTo) > 0:
+			x.Shown = strings.Replace(x.Shown, "Confirmed in this run.", "Confirmed by another incident of this run.", 1)
 			if x.Harm != "" {
 				x.Harm = "In another incident: " + x.Harm
 			}
-			continue
 		}
-		x.Harm = upper(firstLine(judge.Representative(shown.Effects[0]).Summary))
 		if strings.Contains(x.Shown, x.Harm) {
 			x.Harm = ""
 		}
+		all = append(all, x)
 	}
 	return all
 }

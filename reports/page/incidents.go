@@ -2,6 +2,7 @@ package page
 
 import (
 	"html/template"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -48,6 +49,10 @@ func incidentsOf(r reports.Run, story reports.Story) []shownIncident {
 		x.Key = displayText(x.Key)
 		shown := shownIncident{Number: i + 1, Title: displayText(cause.Title), Incident: x}
 		shown.Summary = summarizeCause(ofRun, r, cause, i == 0)
+		if because := x.Cause.Found.Because; len(because) > 0 && !x.Expected {
+			evidence := "Evidence for the cause: " + strings.Join(because, ", and ") + "."
+			shown.Summary.Facts = append(shown.Summary.Facts, displayText(evidence))
+		}
 		all = append(all, shown)
 	}
 	return all

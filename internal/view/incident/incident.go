@@ -17,6 +17,8 @@ type Incident struct {
 	// Key identifies the cause across runs, and Count is the number of its violations.
 	Key   string
 	Count int
+	// Expected is true if the scenario expects the violation.
+	Expected bool
 	// Effects have one violation each. The gravest check comes first.
 	Effects []checker.Result
 }
@@ -26,26 +28,67 @@ type Incident struct {
 func All(r judge.Run) []Incident {
 	isUnexpected := func(c checker.Result) bool { return !judge.Met(c, r.Expected) }
 	expected := slices.DeleteFunc(judge.Violated(r.Checks), isUnexpected)
-	all := slices.Concat(unexpectedOf(r), unexpectedOf(judge.Run{Checks: expected}))
+	all := unexpectedOf(r)
+	for _, x := range unexpectedOf(judge.Run{Checks: expected}) {
+		x.Expected = true
+		all = append(all, x)
+	}
 	slices.SortStableFunc(all, func(a, b Incident) int { return a.Cause.Severity().Compare(b.Cause.Severity()) })
 	return all
 }
 
 // unexpectedOf returns the incidents of the causes that a run's scenario does not expect.
 func unexpectedOf(r judge.Run) []Incident {
-	var all []Incident
-	counted := judge.IncidentsOf(r)
-	for _, c := range judge.Causes(r) {
-		x := Incident{Cause: c, Key: c.Kind, Count: 1}
-		isShown := func(v checker.Found) bool { return v.Kind == c.Found.Kind && slices.Equal(v.Ops, c.Found.Ops) }
-		hasShown := func(group judge.Incidents) bool { return slices.ContainsFunc(group.Violations, isShown) }
-		if i := slices.IndexFunc(counted, hasShown); i >= 0 {
-			x.Key, x.Count = counted[i].Key, counted[i].Count
+	groups, causes := judge.IncidentsOf(r), judge.Causes(r)
+	// judge.Causes relates violations by their kinds alone, so in a long run it takes some causes for effects.
+	for _, group := range groups {
+		isClassified := group.Violations[0].Severity != "" // otherwise each kind of effect is a group
+		if isClassified && !slices.ContainsFunc(causes, func(c judge.Cause) bool { return includes(group, c.Found) }) {
+			causes = append(causes, causeOf(group, r, causes)...)
 		}
-		x.Effects = effectsOf(c, x.Count == 1)
+	}
+	var all []Incident
+	for _, c := range causes {
+		x := Incident{Cause: c, Key: c.Kind, Count: 1}
+		isOnly := true
+		if i := slices.IndexFunc(groups, func(g judge.Incidents) bool { return includes(g, c.Found) }); i >= 0 {
+			x.Key, x.Count, isOnly = groups[i].Key, groups[i].Count, groups[i].ByName[c.Name()] == 1
+			// Two entries with one key divide its violations.
+			if first := slices.IndexFunc(all, func(o Incident) bool { return o.Key == x.Key }); first >= 0 {
+				x.Count = groups[i].ByName[c.Name()]
+				all[first].Count = max(all[first].Count-x.Count, 1)
+			}
+		}
+		x.Effects = effectsOf(c, isOnly)
 		all = append(all, x)
 	}
 	return all
+}
+
+// includes reports whether a violation is one of a group.
+func includes(group judge.Incidents, v checker.Found) bool {
+	return slices.ContainsFunc(group.Violations, func(member checker.Found) bool {
+		return member.Kind == v.Kind && member.Summary == v.Summary && slices.Equal(member.Ops, v.Ops)
+	})
+}
+
+// causeOf returns the cause that a group of violations has by itself, unless a known cause has the same title.
+func causeOf(group judge.Incidents, r judge.Run, known []judge.Cause) []judge.Cause {
+	var narrowed []checker.Result
+	for _, result := range judge.Violated(r.Checks) {
+		isOther := func(v checker.Found) bool { return !includes(group, v) }
+		result.Violations = slices.DeleteFunc(slices.Clone(result.Violations), isOther)
+		if len(result.Violations) > 0 {
+			result.Kind = result.Violations[0].Kind
+			narrowed = append(narrowed, result)
+		}
+	}
+	causes := judge.Causes(judge.Run{Checks: narrowed})
+	isKnown := func(c judge.Cause) bool { return c.Title() == causes[0].Title() }
+	if len(causes) == 0 || slices.ContainsFunc(known, isKnown) {
+		return nil
+	}
+	return causes[:1]
 }
 
 // First returns the most severe incident that has events to draw, if there is one.

@@ -4,7 +4,9 @@ package page_test
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/view/incident"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
@@ -19,6 +22,8 @@ import (
 
 // With buggyLock, the scenario severalCauses shows a bug in its first 30 seconds, and losses of data at 100 s and 200 s.
 const severalCauses, buggyLock = "./testdata/incidents.yaml", "release-without-owner-check"
+
+func isDataLoss(x incident.Incident) bool { return x.Key == "data-loss" }
 
 var instant = regexp.MustCompile(`(?:at |^|to )([0-9.]+) ?s\b`)
 
@@ -58,7 +63,7 @@ func (b *tab) showsIncident(t *testing.T, cause reports.Explained, from, to floa
 func TestChoosingACauseInABrowser(t *testing.T) {
 	r, h := realRun(t, severalCauses, buggyLock)
 	causes := reports.Tell(r, 1).Causes
-	last := len(causes)
+	loss := 1 + slices.IndexFunc(incident.All(r), isDataLoss)
 	link := func(number int) chromedp.Action[chromedp.Void] {
 		return chromedp.Click(chromedp.CSS(fmt.Sprintf(`#causes a[href="#cause-%d"]`, number)))
 	}
@@ -70,15 +75,15 @@ func TestChoosingACauseInABrowser(t *testing.T) {
 		t.Errorf("the legend of faults is %q, want partition, pause, kill and slow", got)
 	}
 
-	b.do(link(last))
-	b.showsIncident(t, causes[last-1], 85, 115)
-	b.do(chromedp.Click(chromedp.CSS("#fit")), link(last))
-	b.showsIncident(t, causes[last-1], 85, 115)
+	b.do(link(loss))
+	b.showsIncident(t, causes[loss-1], 85, 115)
+	b.do(chromedp.Click(chromedp.CSS("#fit")), link(loss))
+	b.showsIncident(t, causes[loss-1], 85, 115)
 	b.do(link(1))
 	b.showsIncident(t, causes[0], 0, 30)
 
-	b.read(fmt.Sprintf("%s#cause-%s", address, incident.All(r)[last-1].Key))
-	b.showsIncident(t, causes[last-1], 85, 115)
+	b.read(fmt.Sprintf("%s#cause-%s", address, incident.All(r)[loss-1].Key))
+	b.showsIncident(t, causes[loss-1], 85, 115)
 	b.look("dark", 375, 800)
 	b.fits("the list of causes")
 	b.picture("causes")
@@ -87,11 +92,31 @@ func TestChoosingACauseInABrowser(t *testing.T) {
 func TestSequenceDiagramShowsTheIncident(t *testing.T) {
 	r, h := realRun(t, severalCauses, buggyLock)
 	all := incident.All(r)
-	l, ok := ladder.Of(facts.Gather(h), all[len(all)-1].Results())
+	l, ok := ladder.Of(facts.Gather(h), all[slices.IndexFunc(all, isDataLoss)].Results())
 	if !ok {
 		t.Fatal("there is no diagram")
 	}
 	if svg := l.SVG(); !strings.Contains(svg, "n1 killed") || strings.Contains(svg, "paused") {
 		t.Errorf("the diagram of the data loss is\n%s", svg)
+	}
+}
+
+func TestEveryCauseIsListed(t *testing.T) {
+	for _, lock := range []string{"basic", buggyLock} {
+		r, h := realRun(t, severalCauses, lock)
+		text, counts := write(t, r, h), map[string]int{}
+		for _, e := range elements(t, text) {
+			if attr(e, "class") == "count" {
+				n, _ := strconv.Atoi(textOf(e)) // a wrong number fails below
+				counts[attr(e.Parent, "data-key")] += n
+			}
+		}
+		want := map[string]int{}
+		for _, cause := range judge.IncidentsOf(r) {
+			want[cause.Key] = cause.Count
+		}
+		if len(want) < 2 || !maps.Equal(counts, want) {
+			t.Errorf("%s: the page lists %v, and the judge %v", lock, counts, want)
+		}
 	}
 }
