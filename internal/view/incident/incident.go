@@ -42,8 +42,8 @@ func unexpectedOf(r judge.Run) []Incident {
 	groups, causes := judge.IncidentsOf(r), judge.Causes(r)
 	// judge.Causes relates violations by their kinds alone, so in a long run it takes some causes for effects.
 	for _, group := range groups {
-		isClassified := group.Violations[0].Severity != "" // otherwise each kind of effect is a group
-		if isClassified && !slices.ContainsFunc(causes, func(c judge.Cause) bool { return includes(group, c.Found) }) {
+		isListed := slices.ContainsFunc(causes, func(c judge.Cause) bool { return includes(group, c.Found) })
+		if !isListed && slices.ContainsFunc(groups, hasEvidence) {
 			causes = append(causes, causeOf(group, r, causes)...)
 		}
 	}
@@ -63,6 +63,14 @@ func unexpectedOf(r judge.Run) []Incident {
 		all = append(all, x)
 	}
 	return all
+}
+
+// hasEvidence reports whether a group comes from the evidence for its violations. In a verdict without any, as an
+// earlier release has stored it, each kind of effect is a group of its own.
+func hasEvidence(group judge.Incidents) bool {
+	return slices.ContainsFunc(group.Violations, func(v checker.Found) bool {
+		return v.EffectOf != "" || len(v.Because) > 0
+	})
 }
 
 // includes reports whether a violation is one of a group.
