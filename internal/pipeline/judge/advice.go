@@ -211,14 +211,28 @@ func (v violation) renewalFailed(holder *facts.Acquisition) bool {
 // followsFromSkew reports whether a lease fell short by no more than the servers' clocks were ahead when it was
 // granted. No clock has jumped since, so the lock has sent its own time of day.
 func (v violation) followsFromSkew() bool {
-	isAboutLength := v.check == checks.TTL || v.Kind == checker.TooLate
-	if !isAboutLength && !slices.Contains(effectsOfLoss, v.check) && v.Kind != checker.NoButDeleted || len(v.parties) == 0 {
+	if len(v.parties) == 0 {
 		return false
 	}
 	holder, margin := v.parties[0], int64(v.History.Header.TTL/20)+v.Slack()
-	skew, last := v.Skew(holder), v.parties[len(v.parties)-1]
-	if last == holder {
-		return skew > margin && v.Baseless(holder) == ""
+	skew := v.Skew(holder)
+	switch {
+	case skew <= margin:
+		return false
+	case v.check == checks.TTL:
+		return v.Kind != checker.NoTTL && v.Kind != checker.TooLong
+	case v.Kind == checker.TooLate:
+		return true
+	case !slices.Contains(effectsOfLoss, v.check) && v.Kind != checker.NoButDeleted:
+		return false
 	}
-	return skew > margin && holder.LeaseEnd-last.Done <= skew+margin
+	ended := v.parties[len(v.parties)-1].Done
+	if holder.Key != "" {
+		if len(holder.Lapses) == 0 || holder.Lapses[0].Cause == facts.LapseNever {
+			return false
+		}
+		ended = holder.Lapses[0].From
+	}
+	shortfall := holder.LeaseEnd - ended
+	return shortfall > 0 && shortfall <= skew+margin
 }

@@ -168,10 +168,10 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 	hasExpired := gone.Cmd == history.Expired || gone.Client != "" && gone.Sure && gone.Before == ""
 	isReleased := gone.Client == facts.OwnerOf(x.token) && gone.Sure && !hasExpired
 	switch {
-	case (hasExpired || wasDue) && !isReleased && t.isClockGain(gain, set, gone):
-		result.fate, result.due = expiredEarly, min(result.due, gone.T+gain+int64(time.Millisecond))
 	case hasExpired && !wasDue && (set.Node != gone.Node || t.wasReset(gone.Node, set.T, gone.T)):
 		result.fate = lost // the node had the token, but not its last renewal
+	case (hasExpired || wasDue) && !isReleased && t.isClockGain(gain, set, gone):
+		result.fate, result.due = expiredEarly, min(result.due, gone.T+gain+int64(time.Millisecond))
 	case hasExpired:
 		result.fate = expired
 	case t.isLoss(x):
@@ -184,11 +184,14 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 	return result
 }
 
+// clockNoise is how far the clocks of two simulated nodes may differ without a fault.
+const clockNoise = int64(100 * time.Microsecond)
+
 // isClockGain reports whether a clock has gained time between two events. The timestamps of real servers vary,
 // so there the gain must also coincide with a fault of one of the two clocks.
 func (t *Trace) isClockGain(gain int64, set, gone *facts.Touch) bool {
-	if gain <= 0 || t.Slack() == 0 {
-		return gain > 0
+	if gain <= clockNoise || t.Slack() == 0 {
+		return gain > clockNoise
 	}
 	return nil != t.faultDuring(set.T, gone.T+t.Slack(), func(x *Fault) bool {
 		return x.is(clock) && (x.affects(set.Node) || x.affects(gone.Node))
