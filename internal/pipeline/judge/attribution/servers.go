@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 )
 
@@ -154,9 +155,10 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 		votes := t.votes(rival)
 		own := len(votes)
 		for _, vote := range votes {
-			x := t.absenceOn(holder, vote.stored.Node, vote.stored.Index+1)
-			if x.byServerAt(vote.stored.T) && !t.hadLeft(holder, vote.stored.Index) {
-				own, spare = own-1, min(spare, x.due-vote.stored.T)
+			cast := t.castOf(rival, vote)
+			x := t.absenceOn(holder, cast.Node, cast.Index+1)
+			if x.byServerAt(cast.T) && !t.hadLeft(holder, cast.Index) {
+				own, spare = own-1, min(spare, x.due-cast.T)
 				if victim == nil || victim == holder {
 					victim, freed = holder, append(freed, x)
 				}
@@ -172,6 +174,15 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	return e
 }
 
+// castOf returns the event at which a node gave a vote. A client may find its token from an earlier call, on a
+// promoted node for example, and take the lock by renewing it.
+func (t *Trace) castOf(a *facts.Acquisition, vote *stay) *facts.Touch {
+	if set := t.lastSet(vote, a.DoneIndex); set.Node == vote.stored.Node && set.Index > vote.stored.Index {
+		return set
+	}
+	return vote.stored
+}
+
 // missedVotes returns the evidence for a rival of which a real server's trace lacks votes.
 func (t *Trace) missedVotes(a, b *facts.Acquisition) Evidence {
 	if len(t.votes(a)) < t.Quorum() || len(t.votes(b)) < t.Quorum() {
@@ -182,7 +193,7 @@ func (t *Trace) missedVotes(a, b *facts.Acquisition) Evidence {
 
 // hadLeft reports whether a holder had begun to release before an event, so that its key protected nothing.
 func (t *Trace) hadLeft(a *facts.Acquisition, index int) bool {
-	return t.History.Header.MinHold == 0 && a.ReleaseOutcome == "ok" && a.ReleaseIndex < index
+	return t.History.Header.MinHold == 0 && a.ReleaseOutcome == history.OK && a.ReleaseIndex < index
 }
 
 // hadQuorum reports whether enough nodes may have granted an acquire. The trace of a real server may miss
@@ -264,24 +275,25 @@ func (t *Trace) absences(a *facts.Acquisition, index int) (all []absence) {
 		}
 		return all
 	}
-	var latest *stay
-	for _, node := range t.nodes {
-		if x := t.stayOf(a, node, index+1); x != nil && (latest == nil || x.stored.Index > latest.stored.Index) {
-			latest = x
+	latest := t.originOf(a, index+1)
+	if s := t.History.Events[index].Server; s != nil && latest != nil && s.Key == a.Key {
+		if x := t.absenceOn(a, s.Node, index+1); x.fate != present && t.hasLapsed(a, index) {
+			return []absence{x}
 		}
 	}
 	if latest == nil {
 		return nil
 	}
 	x := t.absenceOn(a, latest.stored.Node, index+1)
-	// The lapses follow the role of the primary, which may have passed to a node without the token.
-	hasLapsed := slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool {
-		return l.Index <= index && l.To >= t.timeOf(index) && l.Cause != facts.LapseDeleted && l.Cause != facts.LapseOverwritten
-	})
-	if x.fate == present && hasLapsed {
+	if x.fate == present && t.hasLapsed(a, index) {
 		x = t.handover("the new primary", latest, index+1)
 	}
 	return []absence{x}
+}
+
+// hasLapsed reports whether the node that was the primary after an event lacked an acquisition's token.
+func (t *Trace) hasLapsed(a *facts.Acquisition, index int) bool {
+	return slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool { return l.Index <= index && l.To >= t.timeOf(index) })
 }
 
 // evidenceOf describes what servers did to an acquisition's token.

@@ -219,23 +219,28 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 		return here
 	}
 	// The node may have followed a primary on which the token had ended.
-	for _, other := range t.nodes {
-		origin := t.stayOf(a, other, before)
-		if origin == nil || other == node {
-			continue
-		}
-		there := t.fateOf(origin, before)
-		if there.fate == removed || there.fate == expiredEarly && x == nil {
-			return there
-		}
-		if here.fate == neverStored {
-			x, here = origin, t.handover(node, origin, before)
-		}
+	origin := t.originOf(a, before)
+	if origin == nil {
+		return here
 	}
-	if x != nil {
-		here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
+	there := t.fateOf(origin, before)
+	switch {
+	case there.fate == removed, there.fate == expiredEarly && x == nil:
+		return there
+	case x == nil:
+		return t.handover(node, origin, before)
 	}
+	here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
 	return here
+}
+
+// originOf returns the stay of an acquisition's token on the primary that last set its expiry, or nil.
+func (t *Trace) originOf(a *facts.Acquisition, before int) *stay {
+	sets, _ := facts.Split(t.tokens.sets[t.expiryOf(facts.Place{Key: a.Key}, a.Alias)], before)
+	if len(sets) == 0 {
+		return nil
+	}
+	return t.stayOf(a, sets[len(sets)-1].Node, before)
 }
 
 // handover describes a node that served a key without a token that another node had stored.
@@ -244,19 +249,32 @@ func (t *Trace) handover(node string, origin *stay, before int) absence {
 	return absence{node: node, fate: lost, set: set.T, at: t.timeOf(before - 1), due: t.due(set), isHandover: true}
 }
 
-// votes returns the stays that an acquire could count as votes: all that began before its answer, and that no
-// command had removed by then.
-func (t *Trace) votes(a *facts.Acquisition) (votes []*stay) {
+// votes returns the stays that an acquire could count: those that it began or renewed, and that its client had not
+// removed by its answer. A token that the client left earlier counts only if the acquire has adopted it.
+func (t *Trace) votes(a *facts.Acquisition) []*stay {
+	var fresh, left []*stay
+	began := t.outermost(a).InvokeIndex
 	for _, node := range t.nodes {
-		x := t.stayOf(a, node, a.DoneIndex)
-		if x == nil {
-			x = t.stayOf(a, node, t.Soon(a.DoneIndex)) // a real server's trace may be late
+		before := a.DoneIndex
+		if t.stayOf(a, node, before) == nil {
+			before = t.Soon(before) // a real server's trace may be late
 		}
-		if x != nil && (t.fateOf(x, a.DoneIndex).fate != removed || x.gone.Client != a.Client) {
-			votes = append(votes, x)
+		x := t.stayOf(a, node, before)
+		if x == nil || t.fateOf(x, a.DoneIndex).fate == removed && x.gone.Client == a.Client {
+			continue
+		}
+		set := t.lastSet(x, before)
+		switch {
+		case set.Node == node && set.Index > began, !t.OneCounts() && x.stored.Index > began:
+			fresh = append(fresh, x)
+		case len(t.within(t.commands[link{a.Client, node}], a.Invoked, a.Done)) > 0:
+			left = append(left, x)
 		}
 	}
-	return votes
+	if len(fresh) >= t.Quorum() {
+		return fresh
+	}
+	return append(fresh, left...)
 }
 
 // Prolonged reports whether a key outlasted its lease during [from, to] because its node's clock had fallen behind.
