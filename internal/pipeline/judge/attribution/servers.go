@@ -114,6 +114,9 @@ func (t *Trace) admittedAny(holds []*facts.Acquisition) (found Evidence) {
 	excess := 1
 	if t.Permits() > 0 {
 		excess = len(holds) - t.Permits()
+		if stale := len(t.Overstays(holds)); stale < excess { // an overrun beside it is a matter of its own
+			excess -= stale
+		}
 	}
 	for i, a := range holds {
 		for _, b := range holds[i+1:] {
