@@ -168,10 +168,10 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 	hasExpired := gone.Cmd == history.Expired || gone.Client != "" && gone.Sure && gone.Before == ""
 	isReleased := gone.Client == facts.OwnerOf(x.token) && gone.Sure && !hasExpired
 	switch {
-	case (hasExpired || wasDue) && !isReleased && t.isClockGain(gain, set, gone):
-		result.fate, result.due = expiredEarly, min(result.due, gone.T+gain+int64(time.Millisecond))
 	case hasExpired && !wasDue && (set.Node != gone.Node || t.wasReset(gone.Node, set.T, gone.T)):
 		result.fate = lost // the node had the token, but not its last renewal
+	case (hasExpired || wasDue) && !isReleased && t.isClockGain(gain, set, gone):
+		result.fate, result.due = expiredEarly, min(result.due, gone.T+gain+int64(time.Millisecond))
 	case hasExpired:
 		result.fate = expired
 	case t.isLoss(x):
@@ -184,11 +184,14 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 	return result
 }
 
+// clockNoise is how far the clocks of two simulated nodes may differ without a fault.
+const clockNoise = int64(100 * time.Microsecond)
+
 // isClockGain reports whether a clock has gained time between two events. The timestamps of real servers vary,
 // so there the gain must also coincide with a fault of one of the two clocks.
 func (t *Trace) isClockGain(gain int64, set, gone *facts.Touch) bool {
-	if gain <= 0 || t.Slack() == 0 {
-		return gain > 0
+	if gain <= clockNoise || t.Slack() == 0 {
+		return gain > clockNoise
 	}
 	return nil != t.faultDuring(set.T, gone.T+t.Slack(), func(x *Fault) bool {
 		return x.is(clock) && (x.affects(set.Node) || x.affects(gone.Node))
@@ -216,23 +219,28 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 		return here
 	}
 	// The node may have followed a primary on which the token had ended.
-	for _, other := range t.nodes {
-		origin := t.stayOf(a, other, before)
-		if origin == nil || other == node {
-			continue
-		}
-		there := t.fateOf(origin, before)
-		if there.fate == removed || there.fate == expiredEarly && x == nil {
-			return there
-		}
-		if here.fate == neverStored {
-			x, here = origin, t.handover(node, origin, before)
-		}
+	origin := t.originOf(a, before)
+	if origin == nil {
+		return here
 	}
-	if x != nil {
-		here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
+	there := t.fateOf(origin, before)
+	switch {
+	case there.fate == removed, there.fate == expiredEarly && x == nil:
+		return there
+	case x == nil:
+		return t.handover(node, origin, before)
 	}
+	here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
 	return here
+}
+
+// originOf returns the stay of an acquisition's token on the primary that last set its expiry, or nil.
+func (t *Trace) originOf(a *facts.Acquisition, before int) *stay {
+	sets, _ := facts.Split(t.tokens.sets[t.expiryOf(facts.Place{Key: a.Key}, a.Alias)], before)
+	if len(sets) == 0 {
+		return nil
+	}
+	return t.stayOf(a, sets[len(sets)-1].Node, before)
 }
 
 // handover describes a node that served a key without a token that another node had stored.
@@ -241,19 +249,32 @@ func (t *Trace) handover(node string, origin *stay, before int) absence {
 	return absence{node: node, fate: lost, set: set.T, at: t.timeOf(before - 1), due: t.due(set), isHandover: true}
 }
 
-// votes returns the stays that an acquire could count as votes: all that began before its answer, and that no
-// command had removed by then.
-func (t *Trace) votes(a *facts.Acquisition) (votes []*stay) {
+// votes returns the stays that an acquire could count: those that it began or renewed, and that its client had not
+// removed by its answer. A token that the client left earlier counts only if the acquire has adopted it.
+func (t *Trace) votes(a *facts.Acquisition) []*stay {
+	var fresh, left []*stay
+	began := t.outermost(a).InvokeIndex
 	for _, node := range t.nodes {
-		x := t.stayOf(a, node, a.DoneIndex)
-		if x == nil {
-			x = t.stayOf(a, node, t.Soon(a.DoneIndex)) // a real server's trace may be late
+		before := a.DoneIndex
+		if t.stayOf(a, node, before) == nil {
+			before = t.Soon(before) // a real server's trace may be late
 		}
-		if x != nil && (t.fateOf(x, a.DoneIndex).fate != removed || x.gone.Client != a.Client) {
-			votes = append(votes, x)
+		x := t.stayOf(a, node, before)
+		if x == nil || t.fateOf(x, a.DoneIndex).fate == removed && x.gone.Client == a.Client {
+			continue
+		}
+		set := t.lastSet(x, before)
+		switch {
+		case set.Node == node && set.Index > began, !t.OneCounts() && x.stored.Index > began:
+			fresh = append(fresh, x)
+		case len(t.within(t.commands[link{a.Client, node}], a.Invoked, a.Done)) > 0:
+			left = append(left, x)
 		}
 	}
-	return votes
+	if len(fresh) >= t.Quorum() {
+		return fresh
+	}
+	return append(fresh, left...)
 }
 
 // Prolonged reports whether a key outlasted its lease during [from, to] because its node's clock had fallen behind.
