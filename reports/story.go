@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
 // Story is a run in words. Text, markdown and HTML all print it, so they agree.
@@ -53,7 +56,7 @@ type Answered struct {
 func Tell(r Run, most int) Story {
 	word, detail := headline(r)
 	s := Story{
-		Word: word, Detail: detail, Standing: Stand(r), Grounds: mismatchReasons(r), Causes: explainAll(r),
+		Word: word, Detail: detail, Standing: Stand(r), Grounds: mismatchReasons(r), Causes: explainIncidents(r),
 		Errors: errorLine(r, Printable), Repeat: repeatOf(r),
 	}
 	s.Blame = blame(s.Causes)
@@ -78,6 +81,30 @@ func Tell(r Run, most int) Story {
 		})
 	}
 	return s
+}
+
+// explainIncidents describes each cause of a run by one incident. If that incident did no harm but another did, the
+// sentence about the harm states so.
+func explainIncidents(r Run) []Explained {
+	var all []Explained
+	for _, shown := range incident.All(r) {
+		x := explain(r, shown.Cause, shown.Expected)
+		x.Minor = x.Severity == checks.Limit && len(all) > 0 && all[0].Severity != checks.Limit
+		switch {
+		case len(shown.Effects) > 0:
+			x.Harm = upper(firstLine(judge.Representative(shown.Effects[0]).Summary))
+		case len(shown.Cause.LedTo) > 0:
+			x.Shown = strings.Replace(x.Shown, "Confirmed in this run.", "Confirmed by another incident of this run.", 1)
+			if x.Harm != "" {
+				x.Harm = "In another incident: " + x.Harm
+			}
+		}
+		if strings.Contains(x.Shown, x.Harm) {
+			x.Harm = ""
+		}
+		all = append(all, x)
+	}
+	return all
 }
 
 // bySeverity returns the violated results and their violations, both ordered most severe first.
