@@ -2,7 +2,6 @@ package process
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -27,30 +26,44 @@ func (w *World) Shard(ctx context.Context) (primary string, replicas []string, e
 
 // Depose makes a replica the primary of its shard while the old primary is running. With [cluster.Force]
 // the other primaries vote for it; with [cluster.Takeover] there is no vote. Depose returns once the
-// replica is the primary.
+// replica is the primary, or after [promotionBound] if other faults keep it from getting the votes.
+// [World.Unattended] reports such a failover.
 func (w *World) Depose(ctx context.Context, replica string, how cluster.Deposition) error {
 	if !w.clustered() {
 		return fmt.Errorf("demote the primary in topology %s: %w", w.cfg.Topology, cluster.ErrUnsupported)
 	}
-	return w.onNode(ctx, "demote the primary of", replica, func(n *node) error {
-		if n.server == nil || n.stalled {
+	var asked *node
+	err := w.onNode(ctx, "demote the primary of", replica, func(n *node) error {
+		if !n.up() {
 			return errDown
 		}
-		if err := redisadmin.Failover(ctx, n.direct, how); err != nil {
-			return err
-		}
-		ctx, cancel := context.WithTimeout(ctx, waitBound)
-		defer cancel()
-		for {
-			role, _, err := redisadmin.Role(ctx, n.direct)
-			if err == nil && role == redisadmin.Master {
-				return nil
-			}
-			if ctxErr := wait.For(ctx, 5*time.Millisecond); ctxErr != nil {
-				return fmt.Errorf("it was not promoted: %w: %s", errors.Join(ctxErr, err), n.logTail())
-			}
-		}
+		asked = n
+		return redisadmin.Failover(ctx, n.direct, how)
 	})
+	if err != nil {
+		return err
+	}
+	return asked.awaitPromotion(ctx)
+}
+
+// promotionBound is the longest wait for a manual failover, which takes milliseconds. The client that has
+// triggered the fault waits too.
+const promotionBound = time.Second
+
+// awaitPromotion waits until a replica that was asked to replace its primary has done so.
+func (n *node) awaitPromotion(ctx context.Context) error {
+	bounded, cancel := context.WithTimeout(ctx, promotionBound)
+	defer cancel()
+	for wait.For(bounded, 5*time.Millisecond) == nil {
+		if !n.w.answeringNow(n.name) {
+			continue
+		}
+		if role, _, err := redisadmin.Role(bounded, n.direct); err == nil && role == redisadmin.Master {
+			return nil
+		}
+	}
+	n.deposing.Store(true)
+	return ctx.Err()
 }
 
 // OpenSlot starts migrating the lock's slot. From then on, the source node answers requests for keys
