@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/soak"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/reports/page"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -162,7 +164,26 @@ func runRandom(cmd *cobra.Command, io streams, sel selection, f *randomFlags, na
 	if f.document != "" {
 		err = intoFile("--output", f.document, result.JSON)
 	}
-	return finalError(io, errors.Join(err, printRandom(io.out, sel, result)), result.ExitCode)
+	summary := soak.Summarize((*judge.Report)(result))
+	index, unwritten := writeIndex(g.Runner.Keep, jobs[0], summary)
+	return finalError(io, errors.Join(err, unwritten, printRandom(io.out, sel, result, summary, index)), result.ExitCode)
+}
+
+// writeIndex writes the page of the whole result above the directories of its locks, and returns its path or "".
+func writeIndex(keep runs.Keep, first gate.Job, summary *soak.Report) (string, error) {
+	if keep.Root == "" || keep.Pages == runs.PagesNever {
+		return "", nil
+	}
+	dir := filepath.Dir(filepath.Dir(first.Dir(keep.Root)))
+	path := filepath.Join(dir, "index.html")
+	err := writableIn("--out", path)
+	if err == nil {
+		err = intoFile("--out", path, func(w io.Writer) error { return page.WriteLongRun(w, summary, dir) })
+	}
+	if err != nil {
+		return "", err
+	}
+	return path, nil
 }
 
 // prepareGateJobs checks the servers and the resource that the jobs need.
@@ -177,8 +198,7 @@ func (s *selection) prepareGateJobs(ctx context.Context, io streams, jobs []gate
 	return s.resource.reach(ctx, io.deps)
 }
 
-func printRandom(w io.Writer, sel selection, result *reports.Gate) error {
-	summary := soak.Summarize((*judge.Report)(result))
+func printRandom(w io.Writer, sel selection, result *reports.Gate, summary *soak.Report, index string) error {
 	switch sel.format {
 	case "json":
 		var all []reports.Run
@@ -191,5 +211,9 @@ func printRandom(w io.Writer, sel selection, result *reports.Gate) error {
 	case "markdown":
 		return result.Markdown(w, reports.SummaryLimit)
 	}
-	return result.Text(w, textOptions(w))
+	err := result.Text(w, textOptions(w))
+	if err == nil && index != "" {
+		_, err = fmt.Fprintf(w, "\nReport: %s\n", reports.Printable(index))
+	}
+	return err
 }

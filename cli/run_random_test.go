@@ -28,5 +28,5 @@ func TestRandomFlagsAreValidated(t *testing.T) {
 
 func TestRandomFaultsThatTestNothingAreUnknown(t *testing.T) {
 	invoke(t, strings.Fields("run random-faults --lock redlock --nemesis failover --time-limit 60 --out=")...).
-		want(t, reports.ExitUnknown, "none of the selected faults is possible")
+		want(t, reports.ExitUnknown, "UNKNOWN", "--topology")
 }

@@ -90,7 +90,8 @@ func (g Gate) runRandom(ctx context.Context, report *reports.Gate, jobs []Job) [
 	notify := g.Runner.Done
 	g.Runner.Pages = runs.PagesNever // most runs are deleted
 	g.Runner.Done = func(run reports.Run) {
-		if run = histories.add(run); notify != nil {
+		run = histories.add(run)
+		if notify != nil {
 			notify(run)
 		}
 	}

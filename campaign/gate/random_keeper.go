@@ -76,7 +76,8 @@ func (k *keeper) add(run reports.Run) reports.Run {
 }
 
 func (k *keeper) release(j Job) {
-	if k.uses[j.Index]--; k.uses[j.Index] == 0 {
+	k.uses[j.Index]--
+	if k.uses[j.Index] == 0 {
 		delete(k.uses, j.Index)
 		_ = store.Remove(j.Dir(k.root)) // a run that stays only takes disk space
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"sync"
 
 	"github.com/holdfast-io/holdfast/store"
@@ -12,6 +13,9 @@ import (
 
 // scratchPrefix starts the name of every scratch directory.
 const scratchPrefix = "holdfast-scratch-"
+
+// scratchName matches only generated names, so that a user's directory with the same prefix is never removed.
+var scratchName = regexp.MustCompile(`^` + scratchPrefix + `[0-9]+$`)
 
 // Scratch creates a temporary directory for one run. The first call in a process also removes the
 // directories of killed runs.
@@ -49,6 +53,9 @@ func (k Kit) sweepScratch(root string) error {
 		return err
 	}
 	for _, dir := range dirs {
+		if !scratchName.MatchString(filepath.Base(dir)) {
+			continue
+		}
 		release, err := store.Claim(dir)
 		if err != nil {
 			continue // it is in use, another user's, or already gone
