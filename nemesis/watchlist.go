@@ -46,7 +46,8 @@ func (l *watchlist) fire(ev history.Event) (steps []int) {
 		if w.from > ev.T || !w.trigger.matches(ev) {
 			continue
 		}
-		if w.left--; w.left == 0 {
+		w.left--
+		if w.left == 0 {
 			steps = append(steps, w.step)
 		}
 	}

@@ -101,7 +101,8 @@ func (c Case) Check(w World) (err error) {
 	d := nemesis.NewDriver(plan, w.Cluster, time.Hour, func(history.Event) {})
 	heal := func(i int) error {
 		f := faults[i].heal
-		if faults[i].heal = nil; f == nil {
+		faults[i].heal = nil
+		if f == nil {
 			return nil
 		}
 		return f(ctx)

@@ -109,7 +109,8 @@ func (p *promise) add(k kind, i int) bool {
 		return false
 	}
 	if k.does&deposes != 0 {
-		if p.failovers++; p.failovers > 1 {
+		p.failovers++
+		if p.failovers > 1 {
 			k.does &^= down // it kills the node's successor
 		}
 	}
