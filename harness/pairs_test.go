@@ -44,7 +44,8 @@ func checkPair(t *testing.T, topology cluster.Topology, first, second string) {
 	t.Helper()
 	for _, lasts := range []float64{0.1, 0.6} {
 		t.Run(fmt.Sprint(first, "+", second, "/", lasts), func(t *testing.T) {
-			yaml := fmt.Sprintf(pairScenario, topology, first, onSameTargets[first], lasts, second, onSameTargets[second])
+			yaml := fmt.Sprintf(pairScenario, topology,
+				first, onSameTargets[first], lasts, second, onSameTargets[second])
 			h := simulate(t, yaml, entry(t, "basic"))
 			if problems := history.Validate(h); len(problems) > 0 {
 				t.Error(problems)
@@ -89,7 +90,8 @@ func TestPairsWithElections(t *testing.T) {
 	needs.Programs(t, "cc", "redis-server")
 	others := []string{"kill", "failover"}
 	if needs.Long() {
-		others = append(others, "stall", "cut", "disconnect", "partition", "delay", "clock", "flush", "evict", "error-reply")
+		others = append(others, "stall", "cut", "disconnect", "partition", "delay", "clock",
+			"flush", "evict", "error-reply")
 	}
 	for _, other := range others {
 		for _, c := range []struct {

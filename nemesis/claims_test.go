@@ -61,7 +61,9 @@ func TestTheWorldGetsOnlyChangesOfTheCombination(t *testing.T) {
 		"a state lasts until its last claim ends": {
 			Plan{during(1, 3, Pause{Client: "c1"}), during(2, 4, Pause{Client: "c1"})}, "1s pause c1, 4s resume c1"},
 		"a restart loses the most that any claim asks": {
-			Plan{during(1, 6, Kill{}), during(2, 3, Kill{Data: cluster.Lose}), during(4, 5, Kill{Data: cluster.Fsynced})},
+			Plan{
+				during(1, 6, Kill{}), during(2, 3, Kill{Data: cluster.Lose}), during(4, 5, Kill{Data: cluster.Fsynced}),
+			},
 			"1s kill n1, 6s restart n1 lose"},
 		"the next outage starts afresh": {
 			Plan{during(1, 2, Kill{Data: cluster.Lose}), during(3, 4, Kill{})},
@@ -97,7 +99,8 @@ func TestTheWorldGetsOnlyChangesOfTheCombination(t *testing.T) {
 		"a flush reaches the nodes that run": {
 			Plan{during(1, 3, Kill{}), during(2, 3, Flush{Node: []string{"n1", "n2"}})},
 			"1s kill n1, 2s flush n2 scripts=false, 3s restart n1 keep"},
-		"the old primary rejoins":           {Plan{during(1, 2, Failover{})}, "1s kill n1, 1s promote n2, 2s restart n1 keep"},
+		"the old primary rejoins": {
+			Plan{during(1, 2, Failover{})}, "1s kill n1, 1s promote n2, 2s restart n1 keep"},
 		"so does one that has kept running": {Plan{during(1, 2, Failover{Alive: true})}, "1s promote n2, 2s rejoin n1"},
 		"without a duration it stays down": {
 			Plan{during(1, 3, Kill{}), during(2, 2, Failover{})}, "1s kill n1, 2s promote n2"},
@@ -157,7 +160,8 @@ func TestImpossibleFaultsAreSkipped(t *testing.T) {
 
 // A fault that could not be undone has had an effect.
 func TestAFailedUndoIsNotSkipped(t *testing.T) {
-	withDriver(t, cluster.Independent, 2, Plan{{Fault: Stall{Node: []string{"nodes"}}}}, func(t *testing.T, f *fake, d *Driver) {
+	plan := Plan{{Fault: Stall{Node: []string{"nodes"}}}}
+	withDriver(t, cluster.Independent, 2, plan, func(t *testing.T, f *fake, d *Driver) {
 		broken := errors.New("no such process")
 		f.fail["stall n2"], f.fail["unstall"] = cluster.Impossible("n2 is busy"), broken
 		d.Start()
@@ -177,7 +181,8 @@ func TestAnImpossibleHealWaitsForOtherFaults(t *testing.T) {
 		"at its end":     {during(2, 99, Stall{Node: n2}), "10s unstall n2, 10s " + done + ", 10s close slot n1 to n2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withDriver(t, cluster.RedisCluster, 6, Plan{during(1, 3, Migrate{}), c.stall}, func(t *testing.T, f *fake, d *Driver) {
+			plan := Plan{during(1, 3, Migrate{}), c.stall}
+			withDriver(t, cluster.RedisCluster, 6, plan, func(t *testing.T, f *fake, d *Driver) {
 				d.Start()
 				time.Sleep(ttl + time.Microsecond)
 				if err := d.HealAll(); err != nil {
@@ -238,7 +243,8 @@ func TestALongPlanStaysOnTimeAndInOrder(t *testing.T) {
 		timed := f.events[steps/2:] // the others have started inside Start
 		for i, ev := range timed {
 			late, slot := time.Duration(ev.T)%time.Second, ev.T%1000
-			if late > 10*time.Microsecond || slot < firstSlot || slot >= firstSlot+slotCount || i > 0 && ev.T == timed[i-1].T {
+			isReserved := slot < firstSlot || slot >= firstSlot+slotCount
+			if late > 10*time.Microsecond || isReserved || i > 0 && ev.T == timed[i-1].T {
 				t.Fatalf("event %d is at %v", i, time.Duration(ev.T))
 			}
 		}
@@ -248,7 +254,8 @@ func TestALongPlanStaysOnTimeAndInOrder(t *testing.T) {
 func TestOnlyDueStepsAreWatched(t *testing.T) {
 	var plan Plan
 	for i := range 1000 {
-		plan = append(plan, during(i, i+1, Stall{}), Step{When: Trigger{Op: "read", At: seconds(999 - i)}, Fault: Stall{}})
+		when := Trigger{Op: "read", At: seconds(999 - i)}
+		plan = append(plan, during(i, i+1, Stall{}), Step{When: when, Fault: Stall{}})
 	}
 	l := newWatchlist(plan, ttl)
 	read := op("c1", "read", history.Invoke)

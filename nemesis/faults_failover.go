@@ -165,8 +165,8 @@ func (f Failover) inShard(ctx context.Context, s Scene) (Effect, error) {
 	case to == "":
 		to = replicas[0]
 	case !slices.Contains(replicas, to):
-		return Effect{}, cluster.Impossible("%s is not a replica of %s, which owns the lock's slot; its live replicas are %v",
-			to, old, replicas)
+		return Effect{}, cluster.Impossible(
+			"%s is not a replica of %s, which owns the lock's slot; its live replicas are %v", to, old, replicas)
 	}
 	if f.keepsOldPrimary() {
 		if err := e.Depose(ctx, to, cluster.Deposition(f.Mode)); err != nil {

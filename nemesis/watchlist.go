@@ -27,7 +27,8 @@ func newWatchlist(plan Plan, ttl time.Duration) watchlist {
 	var l watchlist
 	for i := range plan {
 		if when := &plan[i].When; !when.timed() {
-			l.later = append(l.later, &watch{step: i, trigger: when, from: int64(when.At.Of(ttl)), left: max(when.Nth, 1)})
+			w := &watch{step: i, trigger: when, from: int64(when.At.Of(ttl)), left: max(when.Nth, 1)}
+			l.later = append(l.later, w)
 		}
 	}
 	slices.SortStableFunc(l.later, func(a, b *watch) int { return cmp.Compare(a.from, b.from) })

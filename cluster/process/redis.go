@@ -49,11 +49,22 @@ func (n *node) dialDirect(ctx context.Context, network, addr string) (net.Conn, 
 	dialer := net.Dialer{Timeout: time.Second}
 	c, err := dialer.DialContext(ctx, network, addr)
 	if err != nil {
-		return nil, err
+		unused, _ := net.Pipe()
+		return failedConn{Conn: unused, err: err}, nil
 	}
 	n.own.Store(c.LocalAddr().String(), nil)
 	return ownConn{Conn: c, own: &n.own}, nil
 }
+
+// failedConn reports the error of a dial at its first use. After a few failed dials the pool would fail
+// every command for up to a second, even if the node has restarted by then.
+type failedConn struct {
+	net.Conn
+	err error
+}
+
+func (c failedConn) Read([]byte) (int, error)  { return 0, c.err }
+func (c failedConn) Write([]byte) (int, error) { return 0, c.err }
 
 // ownConn removes its address from that record when it is closed, because a client may reuse it.
 type ownConn struct {

@@ -33,3 +33,17 @@ func TestRestartLeavesTheClockAlone(t *testing.T) {
 		t.Error("the clock has another rate than real time, and nobody knows since when")
 	}
 }
+
+// A restart calibrates a clock that has another rate, over connections that have failed while the node was down.
+func TestRestartAfterFailedDials(t *testing.T) {
+	w := start(t, cluster.Single, 1, 1)
+	ctx := t.Context()
+	must(t, w.RateClock(ctx, "n1", 2))
+	must(t, w.Kill(ctx, "n1"))
+	for range 10 {
+		if err := w.nodes["n1"].direct.Ping(ctx).Err(); err == nil {
+			t.Fatal("a dead node answers")
+		}
+	}
+	must(t, w.Restart(ctx, "n1", cluster.Keep))
+}

@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"errors"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/testkit/faultpairs"
@@ -29,4 +31,37 @@ func TestPairsOfFaults(t *testing.T) {
 			}
 		})
 	}
+}
+
+// What a node has lost must not come back from its disk or from its replicas, and a replica's disk has what
+// it has received.
+func TestRestartsInARow(t *testing.T) {
+	cfg := Config{Topology: cluster.Replicated, Nodes: 2, Clients: 1, Fsync: true}
+	inTracedWorld(t, cfg, func(s testWorld) {
+		restart := func(node string, data cluster.Data) {
+			time.Sleep(2 * fsyncEvery)
+			if err := errors.Join(s.Kill(s.ctx, node), s.Restart(s.ctx, node, data)); err != nil {
+				t.Error(err)
+			}
+			time.Sleep(time.Second)
+		}
+		expect := func(node, key string, want int64) {
+			if got, err := s.redis("c1", node).Exists(s.ctx, key).Result(); err != nil || got != want {
+				t.Errorf("%s on %s: got %d, %v, want %d", key, node, got, err, want)
+			}
+		}
+		s.redis("c1", "n1").Set(s.ctx, "lost", "v", 0)
+		restart("n1", cluster.Lose)
+		expect("n2", "lost", 0)
+		restart("n1", cluster.Fsynced)
+		expect("n1", "lost", 0)
+
+		s.redis("c1", "n1").Set(s.ctx, "replicated", "v", 0)
+		time.Sleep(time.Second)
+		if err := s.Promote(s.ctx, "n2"); err != nil {
+			t.Error(err)
+		}
+		restart("n2", cluster.Fsynced)
+		expect("n2", "replicated", 1)
+	})
 }

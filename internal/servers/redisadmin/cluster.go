@@ -93,7 +93,8 @@ func (d Deployment) Shard(ctx context.Context, slot int) (primary string, replic
 		}
 	}
 	if primary == "" {
-		return "", nil, errors.Join(append([]error{cluster.Impossible("no responding node serves slot %d", slot)}, errs...)...)
+		unserved := cluster.Impossible("no responding node serves slot %d", slot)
+		return "", nil, errors.Join(unserved, errors.Join(errs...))
 	}
 	return primary, slices.DeleteFunc(slices.Clone(d.Nodes), func(name string) bool { return follows[name] != best.ID }), nil
 }

@@ -27,8 +27,9 @@ func TestPairsOfFaults(t *testing.T) {
 		can := slices.DeleteFunc(w.Abilities(), func(a cluster.Ability) bool {
 			return a == cluster.CanPauseClient || a == cluster.CanCrashClient
 		})
+		world := faultpairs.World{Cluster: w, Dial: dial, VictimRuns: func() bool { return true }}
 		for _, c := range faultpairs.Cases(can) {
-			if err := c.Check(faultpairs.World{Cluster: w, Dial: dial, VictimRuns: func() bool { return true }}); err != nil {
+			if err := c.Check(world); err != nil {
 				t.Error(err)
 				return
 			}

@@ -96,7 +96,8 @@ func (c Case) Check(w World) (err error) {
 	var plan nemesis.Plan
 	for i, k := range pair {
 		faults[i] = &manual{Fault: k.fault(p.node, i)}
-		plan = append(plan, nemesis.Step{When: nemesis.Trigger{Op: fmt.Sprint(i)}, Fault: faults[i], For: nemesis.TTLs(1)})
+		when := nemesis.Trigger{Op: fmt.Sprint(i)}
+		plan = append(plan, nemesis.Step{When: when, Fault: faults[i], For: nemesis.TTLs(1)})
 	}
 	d := nemesis.NewDriver(plan, w.Cluster, time.Hour, func(history.Event) {})
 	heal := func(i int) error {

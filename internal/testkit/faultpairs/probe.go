@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/servers/resp"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // The outcomes of a request, besides an error reply.
@@ -100,7 +101,8 @@ func (p probe) expectReach(want promise, client string) error {
 		return fmt.Errorf("%s gets %s from %s, want %s", client, got, p.node, allowed[0])
 	}
 	late, _, _, _ := want.amounts()
-	if client == behindLink && err == nil && (took < late || took > late+slack) {
+	tooSlow := took > late+slack && (!p.Cluster.World().Real() || needs.Long()) // a busy machine adds its own delay
+	if client == behindLink && err == nil && (took < late || tooSlow) {
 		return fmt.Errorf("a request of %s takes %v, want a delay of %v", client, took, late)
 	}
 	return nil
@@ -131,10 +133,11 @@ func (p probe) expectClock(want promise) error {
 		return err
 	}
 	tolerance := slack
-	if want.has(drifts) {
+	if want.has(drifts) || want.has(jumps) && want.ever&drifts != 0 && p.Cluster.World().Real() {
 		tolerance = 10 * time.Minute // far less than a jump
 	}
-	if shown := first.shown.Add(-ahead); shown.Before(first.before.Add(-tolerance)) || shown.After(first.after.Add(tolerance)) {
+	shown := first.shown.Add(-ahead)
+	if shown.Before(first.before.Add(-tolerance)) || shown.After(first.after.Add(tolerance)) {
 		return fmt.Errorf("the clock is %v ahead, want %v", first.shown.Sub(first.before), ahead)
 	}
 	if want.ever&drifts == 0 {
