@@ -61,9 +61,6 @@ func (f evidence) refutedAnswers() Result {
 	if h.Kind != "" || h.Reentrant || h.SilentRelease {
 		return r
 	}
-	quiet := func(from, to int64) bool {
-		return !slices.ContainsFunc(f.Faults, func(x facts.Fault) bool { return x.Start <= to && (x.StopIndex < 0 || x.Stop >= from) })
-	}
 	var found []Found
 	for _, a := range f.Acquisitions {
 		if !a.Held() || a.ReleaseDoneIndex < 0 {
@@ -71,7 +68,7 @@ func (f evidence) refutedAnswers() Result {
 		}
 		switch {
 		case a.ReleaseOutcome == history.Fail && a.ReleaseCode == notHeld &&
-			a.ReleaseDone < facts.After(a.Invoked, h.TTL-h.TTL/20) && quiet(0, a.ReleaseDone):
+			a.ReleaseDone < facts.After(a.Invoked, h.TTL-h.TTL/20) && !f.troubled(a.Client, a.Invoked, a.ReleaseDone):
 			found = append(found, Found{Kind: EarlyNo, Ops: []int{a.DoneIndex, a.ReleaseDoneIndex}, Roles: Roles{RoleHolder: a.DoneIndex, RoleAnswer: a.ReleaseDoneIndex},
 				Summary: fmt.Sprintf("%s was told at %s that it holds nothing, %s after it had been granted %s.",
 					a.Client, f.At(a.ReleaseDone), f.Long(a.ReleaseDone-a.Done), f.TheLock(a.Lock))})

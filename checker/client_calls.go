@@ -123,7 +123,7 @@ func (f evidence) uselessCalls() (found []Found) {
 			failure += " with " + c.Code
 		}
 		found = append(found, f.wrongAnswer(d.kind, c,
-			"%s's %s at %s %s, although no fault was active. So did all %d such calls of the run.",
+			"%s's %s at %s %s, although no fault had affected it. So did all %d such calls of the run.",
 			c.Client, c.F, f.At(c.From), failure, len(failed)))
 	}
 	return found
@@ -146,8 +146,7 @@ func (f evidence) failuresOf(d duty, calls []lockCall) (failed []lockCall) {
 // isUndisturbed reports whether a call had no reason to fail.
 func (f evidence) isUndisturbed(c lockCall) bool {
 	ttl := f.History.Header.TTL
-	isFelt := func(x facts.Fault) bool { return x.Start <= c.To && x.Felt(ttl) >= c.hold.Invoked }
-	if slices.ContainsFunc(f.Faults, isFelt) {
+	if f.troubled(c.Client, c.hold.Invoked, c.To) {
 		return false
 	}
 	isBrief := c.To-c.From < int64(ttl)/2

@@ -18,9 +18,9 @@ const (
 // deadlineGrace returns how long after its deadline a call may return: one TTL, in which a lock
 // may clean up with its own context. The minimum is one blocked read plus a second: go-redis
 // reads ignore the context by default, and time out after 3 s.
-func (f evidence) deadlineGrace() int64 {
+func (f evidence) deadlineGrace(client string, call facts.Interval) int64 {
 	grace := f.History.Header.TTL
-	if f.History.Header.Strict && len(f.Faults) == 0 { // no cleanup has to wait for a server
+	if f.History.Header.Strict && !f.troubled(client, call.From, call.To) { // no cleanup has to wait for a server
 		grace /= 2
 	}
 	return int64(max(grace, 4*time.Second))
@@ -113,7 +113,8 @@ func (c *deadlineChecker) judge(kind string, in, out int, t int64) {
 	if out >= 0 {
 		c.worst = max(c.worst, late)
 	}
-	if late <= f.deadlineGrace() {
+	grace := f.deadlineGrace(e.Op.Client, facts.Interval{From: e.T, To: t})
+	if late <= grace {
 		return
 	}
 	ops, roles, what := []int{in}, Roles{RoleCall: in}, "had not returned"
@@ -121,7 +122,7 @@ func (c *deadlineChecker) judge(kind string, in, out int, t int64) {
 		ops, roles[RoleAnswer], what = []int{in, out}, out, "returned"
 	}
 	c.found = append(c.found, Found{Kind: kind, Ops: ops, Roles: roles, suspects: f.Active(e.T, t),
-		late: []overdue{{client: e.Op.Client, Interval: facts.Interval{From: e.T, To: t}, by: late - f.deadlineGrace()}},
+		late: []overdue{{client: e.Op.Client, Interval: facts.Interval{From: e.T, To: t}, by: late - grace}},
 		Summary: fmt.Sprintf("the %s that %s called at %s with a deadline at %s %s at %s: %s late.",
 			e.Op.F, e.Op.Client, f.At(e.T), f.At(deadline), what, f.At(t), f.Long(t-deadline))})
 }

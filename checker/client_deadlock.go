@@ -180,8 +180,7 @@ func (w *waitsFor) minDuration() int64 { return int64(w.facts.History.Header.TTL
 // A slow link is not excluded: two threads that wait for each other over one are still stuck.
 func (w *waitsFor) lasts(cycle []edge, when facts.Interval) bool {
 	var stopped []facts.Interval
-	for i := range w.facts.Faults {
-		x := &w.facts.Faults[i]
+	for x := range w.facts.FaultsNear(when.From, when.To) {
 		in := facts.Interval{From: max(x.Start, when.From), To: min(x.Stop, when.To)}
 		if in.From < in.To && slices.ContainsFunc(cycle, func(e edge) bool { return w.facts.Disables(x, e.wait.first.Client) }) {
 			stopped = append(stopped, in)
@@ -198,7 +197,7 @@ func (w *waitsFor) lasts(cycle []edge, when facts.Interval) bool {
 //	1    c1 stops waiting for the reply, and its acquire fails
 func (w *waitsFor) waitsForServer(b *blocked) bool {
 	client := b.first.Client
-	return !b.last.Held() && w.facts.keptAway(client, b.From, b.To) || w.facts.Struck(b.From, b.To, func(x *facts.Fault) bool {
+	return !b.last.Held() && w.facts.keptAway(client, b.From, b.To) || w.facts.Impaired(b.From, b.To, func(x *facts.Fault) bool {
 		return (x.Fault == "strike" || x.Fault == "lose-reply") && slices.ContainsFunc(x.On, func(on string) bool {
 			return slices.Contains(strings.Split(on, "->"), client)
 		})

@@ -9,11 +9,11 @@ import (
 )
 
 // hungAdapter describes an adapter that left a call unanswered for more than a TTL, until the end
-// of a run without faults, and sent no command. The call may never have reached the lock, so the
-// wait proves nothing about it. The result is "" if there is no such adapter.
+// of the run, and sent no command, although no fault kept it from that. The call may never have reached the
+// lock, so the wait proves nothing about it. The result is "" if there is no such adapter.
 func (f evidence) hungAdapter() string {
 	h := f.History
-	if len(f.Faults) > 0 || f.Untraced() != "" || !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && e.Op.Running }) {
+	if f.Untraced() != "" || !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && e.Op.Running }) {
 		return ""
 	}
 	type client struct {
@@ -39,7 +39,9 @@ func (f evidence) hungAdapter() string {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(clients)) {
-		if c := clients[name]; c.unanswered && !c.sent && c.call != nil && f.End-c.call.T > int64(h.Header.TTL) {
+		c := clients[name]
+		isSilent := c.unanswered && !c.sent && c.call != nil && f.End-c.call.T > int64(h.Header.TTL)
+		if isSilent && !f.troubled(name, f.lastSuccess(name, c.call.T), f.End) {
 			return fmt.Sprintf("the adapter of %s hangs: it has not answered the %s of %s, and has sent no command since. Check whether the call reaches the lock",
 				name, c.call.Op.F, f.At(c.call.T))
 		}

@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -21,25 +22,39 @@ const minRefusedGaps = 2
 func (f evidence) keptOut() (found []Found) {
 	h := &f.History.Header
 	bound := int64(max(h.LivenessBound, 2*h.TTL))
-	settled := f.faultsSettledAt()
-	if h.LivenessBound <= 0 || settled >= f.End-bound {
+	if h.LivenessBound <= 0 {
+		return nil
+	}
+	settled := facts.Outside(f.unsettled(), facts.Interval{To: f.End})
+	settled = slices.DeleteFunc(settled, func(in facts.Interval) bool { return in.To-in.From <= bound })
+	if len(settled) == 0 {
 		return nil
 	}
 	for _, lock := range f.Locks {
-		demand := f.demandFor(lock, settled)
-		for _, wait := range demand.waits(bound) {
-			first, last := wait[0], wait[len(wait)-1]
-			gaps := facts.Outside(f.allTaken(lock), facts.Interval{From: first.From, To: last.To})
-			free, _ := facts.Covered(gaps, facts.Interval{To: f.End})
-			if free <= bound || !f.wasDenied(wait, gaps) {
-				continue
-			}
-			v := demand.noGrantViolation([2]span{first, last}, first.From, bound, "")
-			v.Summary = fmt.Sprintf("%s waited for %s from %s to %s, although it was free for %s of that time, "+
-				"in %d gaps, and every fault and every old lease was over (bound %s).",
-				first.a.Client, f.TheLock(lock), f.At(first.From), f.At(last.To), f.Long(free), len(gaps), f.At(bound))
-			found = append(found, v)
+		demand, taken := f.demandFor(lock, 0), f.allTaken(lock)
+		for _, in := range settled {
+			found = append(found, demand.within(in).deniedWaits(taken, bound)...)
 		}
+	}
+	return found
+}
+
+// deniedWaits finds the waits in which the lock was not taken for longer than the bound.
+func (w *lockDemand) deniedWaits(taken []facts.Interval, bound int64) (found []Found) {
+	f := w.facts
+	for _, wait := range w.waits(bound) {
+		first, last := wait[0], wait[len(wait)-1]
+		waited := facts.Interval{From: first.From, To: last.To}
+		gaps := facts.Outside(facts.Touching(taken, waited), waited)
+		free, _ := facts.Covered(gaps, facts.Interval{To: f.End})
+		if free <= bound || !f.wasDenied(wait, gaps) {
+			continue
+		}
+		v := w.noGrantViolation([2]span{first, last}, first.From, bound, "")
+		v.Summary = fmt.Sprintf("%s waited for %s from %s to %s, although it was free for %s of that time, "+
+			"in %d gaps, and every fault and every old lease was over (bound %s).",
+			first.a.Client, f.TheLock(w.lock), f.At(first.From), f.At(last.To), f.Long(free), len(gaps), f.At(bound))
+		found = append(found, v)
 	}
 	return found
 }
@@ -66,9 +81,10 @@ func (f evidence) wasDenied(wait []span, gaps []facts.Interval) bool {
 	first, last := wait[0], wait[len(wait)-1]
 	margin := int64(f.History.Header.TTL)/50 + f.Slack()
 	asksIn := func(in facts.Interval) bool {
-		return slices.ContainsFunc(f.History.Events[first.a.InvokeIndex:], func(e history.Event) bool {
-			return e.Server != nil && e.Server.Client == first.a.Client && in.From+margin < e.T && e.T < in.To-margin
-		})
+		events := f.History.Events
+		events = events[sort.Search(len(events), func(i int) bool { return events[i].T > in.From+margin }):]
+		events = events[:sort.Search(len(events), func(i int) bool { return events[i].T >= in.To-margin })]
+		return slices.ContainsFunc(events, func(e history.Event) bool { return e.Server != nil && e.Server.Client == first.a.Client })
 	}
 	refused := 0
 	for _, gap := range gaps {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -55,13 +56,14 @@ func (f evidence) finalPhase(r *Result) (Verdict, string) {
 		return Unknown, "the history's header has no liveness bound"
 	}
 	for _, fault := range f.Faults {
-		if fault.StopIndex >= 0 {
+		if fault.StopIndex >= 0 && !f.IsNegligible(fault.Cost()) {
 			start = max(start, fault.Stop)
 		}
 	}
 	asked, granted := 0, 0
 	for _, lock := range f.Locks {
 		l := f.demandFor(lock, start)
+		l.leased = max(l.leased, f.prolongedUntil(lock, start))
 		asked += len(l.asks)
 		granted += l.granted
 		for _, gap := range facts.Outside(l.taken, facts.Interval{From: start, To: f.End}) {
@@ -79,6 +81,31 @@ func (f evidence) finalPhase(r *Result) (Verdict, string) {
 	return Pass, ""
 }
 
+// prolongedUntil returns until when a key from before start can last because its node's clock went back, or 0:
+//
+//	0    the node's clock is 20 ahead; c1's request leaves a key for 10, and c1 is cut off
+//	1    the clock is put right: the key lasts until 30
+func (f evidence) prolongedUntil(lock string, start int64) (until int64) {
+	ttl := f.History.Header.TTL
+	limit := int64(0)
+	for i := range f.Faults {
+		if x := &f.Faults[i]; x.Fault == "clock" && !f.IsNegligible(x.Cost()) {
+			limit = max(limit, facts.After(facts.After(x.Stop, ttl), time.Duration(f.OutlastsBy(x))))
+		}
+	}
+	for _, p := range f.Keys.Places {
+		_, later := facts.SplitAt(f.Keys.ByPlace[p], start)
+		if len(later) == 0 || !f.IsOf(p.Key, lock) {
+			continue
+		}
+		s := later[0]
+		if expiry := facts.After(s.T, facts.Millis(s.PTTL)); s.Owner != "" && !s.Wrote() && expiry > facts.After(s.Written, ttl) {
+			until = max(until, min(expiry, limit))
+		}
+	}
+	return until
+}
+
 // lockDemand records when one lock was requested and held from a start time on, usually that of
 // the final phase.
 type lockDemand struct {
@@ -86,6 +113,9 @@ type lockDemand struct {
 	lock  string
 	// asks are the acquires in invoke order, clipped to the start time.
 	asks []span
+	// answered is the running maximum of the ends of the asks.
+	answered []int64
+	clients  []string
 	// taken is when somebody believed in the lock, grants included.
 	taken   []facts.Interval
 	granted int
@@ -95,7 +125,7 @@ type lockDemand struct {
 }
 
 func (f evidence) demandFor(lock string, start int64) *lockDemand {
-	w := &lockDemand{facts: f, lock: lock}
+	w := &lockDemand{facts: f, lock: lock, clients: f.Clients()}
 	for _, a := range f.Acquisitions {
 		if a.Lock != lock {
 			continue
@@ -123,7 +153,25 @@ func (f evidence) demandFor(lock string, start int64) *lockDemand {
 		}
 	}
 	slices.SortStableFunc(w.asks, func(x, y span) int { return cmp.Compare(x.From, y.From) })
+	w.answered = facts.Latest(w.asks, func(ask span) int64 { return ask.To })
 	return w
+}
+
+// within returns the demand with only the asks in an interval, clipped to it. The result cannot be divided further.
+func (w *lockDemand) within(in facts.Interval) *lockDemand {
+	part := *w
+	part.asks, part.answered = nil, nil
+	first := sort.Search(len(w.asks), func(i int) bool { return w.answered[i] >= in.From })
+	for _, ask := range w.asks[first:] {
+		if ask.From > in.To {
+			break
+		}
+		if ask.To >= in.From {
+			ask.From, ask.To = max(ask.From, in.From), min(ask.To, in.To)
+			part.asks = append(part.asks, ask)
+		}
+	}
+	return &part
 }
 
 // A waiter must be granted the lock within bound/promptGrantDivisor after a dead holder's lease

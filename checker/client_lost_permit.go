@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -20,11 +21,12 @@ func (f evidence) lostPermits() []Found {
 		return nil
 	}
 	var found []Found
-	settled := f.faultsSettledAt()
 	for _, lock := range f.Locks {
-		w := f.demandFor(lock, settled)
-		w.taken, w.asks = f.allTaken(lock), w.keptWaiting()
-		for _, gap := range facts.Outside(w.taken, facts.Interval{From: settled, To: f.End}) {
+		all := f.demandFor(lock, 0)
+		all.asks = all.keptWaiting()
+		all.answered = facts.Latest(all.asks, func(ask span) int64 { return ask.To })
+		for _, gap := range facts.Outside(append(f.allTaken(lock), f.unsettled()...), facts.Interval{To: f.End}) {
+			w := all.within(gap)
 			for _, v := range w.starved(gap, bound) {
 				v.Summary = fmt.Sprintf("from %s to %s fewer than %d held a permit of %s, and others were kept waiting, although every fault and every old lease was over (bound %s): a permit is lost.",
 					f.At(gap.From), f.At(gap.To), f.Permits(), f.TheLock(lock), f.At(bound))
@@ -35,21 +37,24 @@ func (f evidence) lostPermits() []Found {
 	return found
 }
 
-// faultsSettledAt returns the time from which no fault can account for a permit that nobody holds.
-// After a clock fault there is no such time.
-func (f evidence) faultsSettledAt() (at int64) {
+// unsettled returns the sorted, disjoint intervals in which a fault can account for a permit that nobody holds.
+func (f evidence) unsettled() []facts.Interval {
 	ttl := f.History.Header.TTL
-	for _, x := range f.Faults {
-		switch x.Fault {
-		case "crash":
-			at = max(at, facts.After(x.Start, ttl))
-		case "clock", "client-clock":
-			return facts.Never
-		default:
-			at = max(at, facts.After(x.Felt(ttl), ttl))
+	var all []facts.Interval
+	for i := range f.Faults {
+		x := &f.Faults[i]
+		end := x.Felt(ttl)
+		switch {
+		case f.isHarmless(x):
+			continue
+		case x.Fault == "crash":
+			end = x.Start
+		case x.OnClock():
+			end = facts.After(x.Stop, time.Duration(f.OutlastsBy(x)))
 		}
+		all = append(all, facts.Interval{From: x.Start, To: facts.After(end, ttl)})
 	}
-	return at
+	return facts.Joined(all)
 }
 
 // allTaken returns the intervals in which all permits of a lock were, or may have been, held. A lock that

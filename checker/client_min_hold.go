@@ -42,7 +42,7 @@ func (f evidence) heldTooShort(lock string) []Found {
 		a, b := holds[i-1], holds[i]
 		end := min(facts.After(a.Invoked, h.MinHold), a.LeaseEnd) - f.Slack() - expiryResolution
 		if a.ReleaseIndex < 0 || a.ReleaseInvoked > b.Done || b.Done >= min(end, b.LeaseEnd) ||
-			h.Reentrant && a.Client == b.Client || slices.ContainsFunc(f.Faults, jumpsClockOf(a.Client)) {
+			h.Reentrant && a.Client == b.Client || f.clockError(a.Client, a.Invoked, b.Done) >= end-b.Done {
 			continue
 		}
 		found = append(found, Found{Kind: HeldTooShort, Ops: []int{a.DoneIndex, a.ReleaseIndex, b.DoneIndex},
@@ -53,7 +53,8 @@ func (f evidence) heldTooShort(lock string) []Found {
 	return found
 }
 
-// jumpsClockOf matches a jump of a client's clock, by which a lock may measure its hold.
-func jumpsClockOf(client string) func(facts.Fault) bool {
-	return func(x facts.Fault) bool { return x.Fault == "client-clock" && slices.Contains(x.On, client) }
+// clockError returns by how much faults can have put a client's clock off in [from, to]. A lock may measure its hold
+// by that clock.
+func (f evidence) clockError(client string, from, to int64) int64 {
+	return f.CostIn(from, to, func(x *facts.Fault) bool { return x.Fault == "client-clock" && slices.Contains(x.On, client) })
 }

@@ -17,7 +17,8 @@ var nullDereference = regexp.MustCompile(`unknown ((?:Attribute|Type)Error: 'Non
 	`TypeError: Cannot (?:read|set) properties of (?:null|undefined).*|java\.lang\.NullPointerException.*)`)
 
 // dereferencesNull judges the exceptions of an acquire and its release. It ignores those after a
-// fault that may have broken a connection or canceled a call, because the client library may be the cause.
+// fault that may have broken the client's connection or canceled its call since it was last served,
+// because the client library may be the cause.
 func (f evidence) dereferencesNull(a *facts.Acquisition) (Found, bool) {
 	for _, call := range [][2]int{{a.InvokeIndex, a.DoneIndex}, {a.ReleaseIndex, a.ReleaseDoneIndex}} {
 		if call[1] < 0 {
@@ -28,7 +29,10 @@ func (f evidence) dereferencesNull(a *facts.Acquisition) (Found, bool) {
 			continue
 		}
 		match := nullDereference.FindStringSubmatch(e.Op.Error)
-		if match == nil || f.Struck(0, e.T, func(x *facts.Fault) bool { return !slices.Contains([]string{"flush", "evict"}, x.Fault) }) {
+		mayBreakCall := func(x *facts.Fault) bool {
+			return !x.OnClock() && !slices.Contains([]string{"flush", "evict"}, x.Fault) && f.Concerns(x, a.Client)
+		}
+		if match == nil || f.StillImpaired(f.lastSuccess(a.Client, a.Invoked), e.T, mayBreakCall) {
 			continue
 		}
 		return Found{Kind: NullDereference, Ops: call[:], Roles: Roles{RoleCall: call[0], RoleAnswer: call[1]},

@@ -98,7 +98,7 @@ func (f evidence) queueFor(lock string) *waitQueue {
 // failedAfterStrike reports whether an acquire ended in an error while a single command of its
 // client was lost or delayed. It may have left the queue long before it returned, to clean up.
 func (f evidence) failedAfterStrike(a *facts.Acquisition) bool {
-	return a.Outcome == history.Info && f.Struck(a.Invoked, a.Done, func(x *facts.Fault) bool {
+	return a.Outcome == history.Info && f.Impaired(a.Invoked, a.Done, func(x *facts.Fault) bool {
 		return slices.ContainsFunc(x.On, func(link string) bool { return strings.HasPrefix(link, a.Client+"->") })
 	})
 }

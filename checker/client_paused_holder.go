@@ -28,11 +28,11 @@ func (f evidence) effectiveBelief(a *facts.Acquisition) []facts.Interval {
 	}
 	last := a.Belief[n-1]
 	soon := int64(f.History.Header.TTL)/promptNoticeDivisor + f.Slack()
-	for _, x := range f.Faults {
-		if x.Fault != "pause" || !slices.Contains(x.On, a.Client) || x.Start >= last.To || last.To > x.Stop+soon {
+	for _, pause := range f.Pauses(a.Client, min(last.From, last.To-soon), last.To) {
+		if pause.From >= last.To || last.To > pause.To+soon {
 			continue
 		}
-		if still := max(x.Start, lastGuarantee(a)); still < last.To && a.Worked <= still {
+		if still := max(pause.From, lastGuarantee(a)); still < last.To && a.Worked <= still {
 			if still <= last.From {
 				return a.Belief[:n-1]
 			}

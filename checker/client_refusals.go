@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -18,7 +19,7 @@ const notObtained = "LOCK_TIMEOUT"
 const releaseDelay = int64(5 * time.Millisecond)
 
 // definiteRefusals returns the refusals that must have met a holder: a single node answered that
-// the lock was taken, before any fault. Other refusals may be spurious:
+// the lock was taken, outside the aftermath of faults. Other refusals may be spurious:
 //
 //   - The votes of several nodes may split so that both contenders lose.
 //   - A fault can leave keys that nobody holds, from a request that returned an error but was
@@ -28,14 +29,10 @@ const releaseDelay = int64(5 * time.Millisecond)
 //   - A fair lock refuses a client that is behind a waiter, who may then give up too.
 //   - A release may take effect just after it returns: it does not wait for the
 //     reply, or lets the key expire in a millisecond.
-func (f evidence) definiteRefusals(lock string) []*facts.Acquisition {
+func (f evidence) definiteRefusals(lock string, aftermath []facts.Interval) []*facts.Acquisition {
 	h := &f.History.Header
 	if h.Kind == history.KindRW || h.Topology == "independent" || f.Quorum() > 1 {
 		return nil
-	}
-	whole := int64(facts.Never)
-	for _, x := range f.Faults {
-		whole = min(whole, x.Start)
 	}
 	var releases []facts.Interval
 	for _, a := range f.Acquisitions {
@@ -56,12 +53,46 @@ func (f evidence) definiteRefusals(lock string) []*facts.Acquisition {
 			next := slices.IndexFunc(f.Acquisitions[i+1:], func(b *facts.Acquisition) bool { return b.Lock == lock })
 			behind = next >= 0 && f.Acquisitions[i+1+next].Invoked <= a.Done
 		}
-		if a.Outcome == history.Fail && a.Code == notObtained && a.Done < whole && !(behind && h.Has("fair")) &&
+		if a.Outcome != history.Fail || a.Code != notObtained || behind && h.Has("fair") {
+			continue
+		}
+		// A library may report a connection that an earlier fault has broken as a refusal.
+		isAnswered := len(aftermath) == 0 || a.Done < aftermath[0].From || f.isAnswered(a)
+		if isAnswered && !meets(aftermath, facts.Interval{From: a.Invoked, To: a.Done}) &&
 			!meets(releases, facts.Interval{From: a.Done, To: a.Done}) {
 			out = append(out, a)
 		}
 	}
 	return out
+}
+
+// isAnswered reports whether the trace shows that a server has executed an acquire's commands without an error.
+func (f evidence) isAnswered(a *facts.Acquisition) bool {
+	sent := f.Keys.During(a)
+	return len(sent) > 0 && !slices.ContainsFunc(sent, func(s *facts.Touch) bool { return facts.IsError(s.Reply) })
+}
+
+// aftermath returns the sorted, disjoint intervals from the start of a fault until it can no longer be felt and the
+// lock's key has been absent from all nodes, so that nothing remains of it. Only a complete trace can show that.
+func (f evidence) aftermath(lock string) []facts.Interval {
+	isObserved := f.Complete() && f.Untraced() == "" && !f.HasUnreadKeys()
+	busy := sync.OnceValue(func() []facts.Interval { return f.demandFor(lock, 0).busy() })
+	var all []facts.Interval
+	for i := range f.Faults {
+		x := &f.Faults[i]
+		if f.isHarmless(x) {
+			continue
+		}
+		end := int64(facts.Never)
+		if isObserved {
+			end = facts.After(x.Felt(f.History.Header.TTL), facts.LongestWay*f.History.Header.TTL)
+			for _, in := range facts.Touching(busy(), facts.Interval{From: end, To: end}) {
+				end = in.To
+			}
+		}
+		all = append(all, facts.Interval{From: x.Start, To: end})
+	}
+	return facts.Joined(all)
 }
 
 // refused finds a refusal during which nobody can have held the lock. Here acquires with unknown
@@ -71,7 +102,8 @@ func (f evidence) definiteRefusals(lock string) []*facts.Acquisition {
 //	0    c1 acquires a lock that promises to be re-entrant
 //	1    c1 acquires it again and is refused: c1 alone can have been in its way
 func (f evidence) refused(r *Result, lock string, holds []hold) {
-	refusals := f.definiteRefusals(lock)
+	aftermath := f.aftermath(lock)
+	refusals := f.definiteRefusals(lock, aftermath)
 	if len(refusals) == 0 {
 		return
 	}
@@ -90,7 +122,7 @@ func (f evidence) refused(r *Result, lock string, holds []hold) {
 		add(a, sweep.Busy)
 	}
 	for _, a := range f.Acquisitions {
-		if a.Lock == lock && a.Outcome == history.Info {
+		if a.Lock == lock && a.Outcome == history.Info && !meets(aftermath, facts.Interval{From: a.Invoked, To: a.Invoked}) {
 			add(a, sweep.Unknown)
 		}
 	}

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -47,7 +46,7 @@ func (w *lockDemand) shutOut(bound int64) []Found {
 			row.last, row.n = ask, row.n+1
 		}
 	}
-	for _, client := range f.Clients() {
+	for _, client := range w.clients {
 		if row := rows[client]; row.exceeds(bound) {
 			found = append(found, w.shutOutViolation(row, bound))
 		}
@@ -118,7 +117,4 @@ func (w *lockDemand) busy() []facts.Interval {
 }
 
 // meets reports whether i touches any of the sorted, disjoint intervals.
-func meets(all []facts.Interval, i facts.Interval) bool {
-	n, _ := slices.BinarySearchFunc(all, i.From, func(x facts.Interval, t int64) int { return cmp.Compare(x.To, t) })
-	return n < len(all) && all[n].From <= i.To
-}
+func meets(all []facts.Interval, i facts.Interval) bool { return len(facts.Touching(all, i)) > 0 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
@@ -37,17 +38,13 @@ func (f evidence) stuckLocks(shown []Found) []Found {
 // the final phase only.
 func (w *lockDemand) stuckIntervals(bound int64) []Found {
 	f := w.facts
-	bound = max(bound, f.deadlineGrace()) // one call may hang for as long on a silent node
 	var found []Found
-	var left []facts.Interval
+	left := sync.OnceValue(w.leftKeys)
 	for _, gap := range facts.Outside(w.taken, facts.Interval{To: f.End}) {
 		if gap.To-gap.From <= bound {
 			continue
 		}
-		if left == nil {
-			left = w.leftKeys()
-		}
-		if v, ok := w.starvedClient(gap, left, bound); ok {
+		if v, ok := w.within(gap).starvedClient(gap, left(), bound); ok {
 			found = append(found, v)
 		}
 	}
@@ -57,11 +54,12 @@ func (w *lockDemand) stuckIntervals(bound int64) []Found {
 // starvedClient finds the first client that was starved in a gap.
 func (w *lockDemand) starvedClient(gap facts.Interval, left []facts.Interval, bound int64) (Found, bool) {
 	f := w.facts
-	for _, client := range f.Clients() {
-		for _, able := range facts.Outside(f.outages(client), gap) {
+	for _, client := range w.clients {
+		bound := max(bound, f.deadlineGrace(client, gap)) // one call may hang for as long on a silent node
+		for _, able := range facts.Outside(f.outages(client, gap), gap) {
 			for _, row := range w.attemptRuns(client, able, bound/promptGrantDivisor) {
 				asked := facts.Interval{From: row[0].From, To: row[1].To}
-				kept, _ := facts.Covered(left, asked)
+				kept, _ := facts.Covered(facts.Touching(left, asked), asked)
 				answering := f.answering(client, asked)
 				if asked.To-asked.From-kept > bound && answering >= f.Quorum() {
 					although := "nothing kept " + client + " from its nodes"
@@ -79,11 +77,11 @@ func (w *lockDemand) starvedClient(gap facts.Interval, left []facts.Interval, bo
 // answering returns the number of nodes that no fault kept from a client during an interval.
 func (f evidence) answering(client string, in facts.Interval) int {
 	away := map[string]bool{}
-	for _, x := range f.Faults {
-		if x.Start >= in.To || x.Felt(f.History.Header.TTL) <= in.From {
+	for x := range f.FaultsNear(in.From, in.To) {
+		if x.Start >= in.To || x.Felt(f.History.Header.TTL) <= in.From || f.IsNegligible(x.Cost()) {
 			continue
 		}
-		nodes, all := f.affectedNodes(&x, client)
+		nodes, all := f.affectedNodes(x, client)
 		if all {
 			return 0
 		}
@@ -94,17 +92,17 @@ func (f evidence) answering(client string, in facts.Interval) int {
 	return f.History.Header.Nodes - len(away)
 }
 
-// affectedNodes returns the nodes whose communication with a client a fault impairs, however
-// slightly. That is all of them if the fault is on the client or the topology has a primary.
+// affectedNodes returns the nodes whose communication with a client a fault impairs.
+// That is all of them if the fault is on the client or the topology has a primary.
 func (f evidence) affectedNodes(x *facts.Fault, client string) (nodes []string, all bool) {
-	clients := f.Clients()
+	isOtherClient := func(party string) bool { return party != client && len(f.AcquisitionsOf(party)) > 0 }
 	for _, on := range x.On {
 		from, to, link := strings.Cut(on, "->")
 		switch {
 		case from == "resource" || to == "resource":
 		case on == client:
 			return nil, true
-		case slices.Contains(clients, from) && from != client, slices.Contains(clients, to) && to != client: // affects another client
+		case isOtherClient(from), isOtherClient(to):
 		case f.OneCounts():
 			return nil, true
 		case from == client:
@@ -116,10 +114,10 @@ func (f evidence) affectedNodes(x *facts.Fault, client string) (nodes []string, 
 	return nodes, len(x.On) == 0
 }
 
-// outages returns the intervals in which fewer than a quorum of nodes answered a client.
-func (f evidence) outages(client string) []facts.Interval {
+// outages returns the intervals in which fewer than a quorum of nodes answered a client. It may omit those outside a gap.
+func (f evidence) outages(client string, gap facts.Interval) []facts.Interval {
 	var edges []int64
-	for _, x := range f.Faults {
+	for x := range f.FaultsNear(gap.From, gap.To) {
 		edges = append(edges, x.Start, min(x.Felt(f.History.Header.TTL), f.End))
 	}
 	slices.Sort(edges)
@@ -159,7 +157,7 @@ func (w *lockDemand) leftKeys() []facts.Interval {
 			if _, ok := calls[owner]; !ok {
 				calls[owner] = w.callsAt(owner, p.Node)
 			}
-			left = append(left, facts.Outside(calls[owner], there)...)
+			left = append(left, facts.Outside(facts.Touching(calls[owner], there), there)...)
 		}
 	}
 	if f.OneCounts() {
@@ -177,8 +175,8 @@ func (w *lockDemand) callsAt(client, node string) []facts.Interval {
 			calls = append(calls, facts.Interval{From: from, To: to})
 		}
 	}
-	for _, a := range w.facts.Acquisitions {
-		if a.Client != client || a.Lock != w.lock {
+	for _, a := range w.facts.AcquisitionsOf(client) {
+		if a.Lock != w.lock {
 			continue
 		}
 		add(a.Invoked, a.Done)

@@ -65,11 +65,15 @@ func coverage(f evidence) Result {
 	if h := &f.History.Header; want.Redirects && (h.Moved == 0 || h.Asked == 0) {
 		miss("clients were redirected %d times by MOVED and %d times by ASK, want both", h.Moved, h.Asked)
 	}
-	if n := len(f.Never); n > 0 {
+	skipped := f.Skipped
+	if n := len(f.Never) + len(skipped); n > 0 {
 		r.Figures[FigureUnstruck] = float64(n)
 	}
 	for _, fault := range f.Never {
 		miss("a fault was never triggered: %s", fault)
+	}
+	for _, fault := range skipped {
+		miss("a fault was impossible, and was skipped: %s", fault)
 	}
 	if why := f.History.Header.Stopped; why != "" { // it explains whatever else is unmet
 		unmet = []string{"it was stopped early, because " + why}
@@ -86,23 +90,25 @@ func isUsable(a *facts.Acquisition) bool {
 	return len(a.Belief) > 0 || !hasLapsed
 }
 
-// acquires counts successful acquires before the first fault, while one is
-// active, and after the last. Without faults all count as before.
+// acquires counts successful acquires before the first fault, while one is active, and after the last. Without faults
+// all count as before. A harmless fault beside others is neither the first nor the last.
 func (f evidence) acquires() (before, during, after int) {
-	first, last := int64(facts.Never), int64(facts.Never)
-	for _, fault := range f.Faults {
-		first = min(first, fault.Start)
-		if last == facts.Never || fault.Stop > last {
-			last = fault.Stop
-		}
+	faults := slices.DeleteFunc(slices.Clone(f.Faults), func(x facts.Fault) bool { return f.isHarmless(&x) })
+	if len(faults) == 0 {
+		faults = f.Faults
 	}
+	var active []facts.Interval
+	for _, x := range faults {
+		active = append(active, facts.Interval{From: x.Start, To: x.Stop})
+	}
+	active = facts.Joined(active)
 	for _, a := range f.Holds() {
 		switch {
-		case a.Done < first:
+		case len(active) == 0 || a.Done < active[0].From:
 			before++
-		case a.Done > last:
+		case a.Done > active[len(active)-1].To:
 			after++
-		case len(f.Active(a.Done, a.Done)) > 0:
+		case meets(active, facts.Interval{From: a.Done, To: a.Done}):
 			during++
 		}
 	}
@@ -171,7 +177,7 @@ const slowFault = 8
 //	1.25  c1 finishes its work and releases
 //	1.5   the replica is promoted, with no holder left to conflict with
 func (f evidence) lateDataLoss() (what string, took int64, late bool) {
-	events := f.History.Events
+	events, holds := f.History.Events, f.Holds()
 	for _, fault := range f.Faults {
 		done := events[fault.StartIndex].T
 		what, took = fault.Fault, done-fault.Start
@@ -181,7 +187,7 @@ func (f evidence) lateDataLoss() (what string, took int64, late bool) {
 		} else if what != "failover" {
 			continue
 		}
-		if took >= int64(f.History.Header.TTL)/slowFault && slices.ContainsFunc(f.Holds(), func(a *facts.Acquisition) bool {
+		if took >= int64(f.History.Header.TTL)/slowFault && slices.ContainsFunc(holds, func(a *facts.Acquisition) bool {
 			return a.Done <= fault.Start && done-took < a.BeliefEnd && a.BeliefEnd < done
 		}) {
 			return what, took, true

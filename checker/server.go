@@ -1,8 +1,6 @@
 package checker
 
 import (
-	"slices"
-
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
@@ -47,16 +45,4 @@ func (f evidence) judged(n int, none string, figures map[string]float64) Result 
 		return Result{Verdict: Unknown, Reason: facts.ReadersTogether, Figures: figures}
 	}
 	return Result{Verdict: Unknown, Applies: true, Reason: none, Figures: figures}
-}
-
-// disturbed reports whether a fault affected a client, a node or their links in [from, to].
-func (f evidence) disturbed(client, node string, from, to int64) bool {
-	return f.Struck(from, to, func(x *facts.Fault) bool { return x.Between(client, node) })
-}
-
-// keptAway reports whether a fault kept a client from any node in [from, to].
-func (f evidence) keptAway(client string, from, to int64) bool {
-	return f.Struck(from, to, func(x *facts.Fault) bool {
-		return len(f.Keys.Places) == 0 || slices.ContainsFunc(f.Keys.Places, func(p facts.Place) bool { return x.Hits(client, p.Node) })
-	})
 }

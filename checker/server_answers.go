@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -205,9 +206,16 @@ func (f evidence) stays(s *facts.Touch, until int64) bool {
 // fromEarlierAcquire reports whether a command executed during an acquire may be a delayed request
 // of an earlier acquire by the same client.
 func (f evidence) fromEarlierAcquire(a *facts.Acquisition, s *facts.Touch) bool {
-	return f.HeldUp(a.Client, s.Node, s.T) && slices.ContainsFunc(f.Acquisitions, func(b *facts.Acquisition) bool {
-		return b.Client == a.Client && b.InvokeIndex < a.InvokeIndex
-	})
+	sent := f.EarliestSend(a.Client, s.Node, s.T)
+	if sent == s.T || sent > a.Invoked {
+		return false
+	}
+	if !f.IsNegligible(s.T - sent) {
+		sent -= int64(f.History.Header.TTL) / orphanGrace // a call's requests may continue in the background
+	}
+	all := f.AcquisitionsOf(a.Client)
+	n := sort.Search(len(all), func(i int) bool { return all[i].InvokeIndex >= a.InvokeIndex })
+	return slices.ContainsFunc(all[max(0, n-facts.MostThreads):n], func(b *facts.Acquisition) bool { return b.Done >= sent })
 }
 
 // noButValid finds an acquire that failed as expired although the votes of its last attempt were
@@ -314,7 +322,7 @@ func (f evidence) noButDeleted(a *facts.Acquisition) (Found, bool) {
 			deleted[x.Node], s = true, x
 		}
 	}
-	if len(deleted) < f.Quorum() || len(f.Active(a.ReleaseInvoked, a.ReleaseDone)) > 0 {
+	if len(deleted) < f.Quorum() || f.troubled(a.Client, a.ReleaseInvoked, a.ReleaseDone) {
 		return Found{}, false
 	}
 	// An ended lease may have left an entry, which the release cleans up.

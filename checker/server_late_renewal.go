@@ -59,21 +59,11 @@ func (f evidence) renewedLate(a *facts.Acquisition) (Found, bool) {
 // calling reports whether a client had a lock call pending at t.
 func (f evidence) calling(client string, t int64) bool {
 	during := func(from, to int64) bool { return from <= t && t <= facts.After(to, time.Duration(f.Slack())) }
-	return slices.ContainsFunc(f.Acquisitions, func(a *facts.Acquisition) bool {
-		if a.Client != client {
-			return false
-		}
+	return slices.ContainsFunc(f.AcquisitionsOf(client), func(a *facts.Acquisition) bool {
 		released := a.ReleaseDone
 		if a.ReleaseDoneIndex < 0 {
 			released = facts.Never
 		}
 		return during(a.Invoked, a.Done) || a.ReleaseIndex >= 0 && during(a.ReleaseInvoked, released) || a.Extending(t, f.Slack())
-	})
-}
-
-// delayed reports whether a fault or its aftermath affected a client and a node in [from, to].
-func (f evidence) delayed(client, node string, from, to int64) bool {
-	return slices.ContainsFunc(f.Faults, func(x facts.Fault) bool {
-		return x.Start <= to && x.Felt(f.History.Header.TTL) >= from && x.Between(client, node)
 	})
 }

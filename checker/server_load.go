@@ -48,12 +48,9 @@ const (
 func load(f evidence) Result {
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
-	l := &loadChecker{facts: f, shared: f.shared(), byClient: map[string][]*facts.Acquisition{}, answered: map[string][]int64{}}
-	for _, a := range f.Acquisitions {
-		l.byClient[a.Client] = append(l.byClient[a.Client], a)
-	}
-	for client, all := range l.byClient {
-		l.answered[client] = facts.Latest(all, func(a *facts.Acquisition) int64 {
+	l := &loadChecker{facts: f, shared: f.shared(), answered: map[string][]int64{}}
+	for _, client := range f.Clients() {
+		l.answered[client] = facts.Latest(f.AcquisitionsOf(client), func(a *facts.Acquisition) int64 {
 			if a.Pending() {
 				return facts.Never
 			}
@@ -90,9 +87,8 @@ func load(f evidence) Result {
 
 type loadChecker struct {
 	facts                         evidence
-	shared                        bool // cached result of evidence.shared
-	byClient                      map[string][]*facts.Acquisition
-	answered                      map[string][]int64 // running maximum of DoneIndex over byClient
+	shared                        bool               // cached result of evidence.shared
+	answered                      map[string][]int64 // running maximum of DoneIndex over each client's acquisitions
 	held                          int64
 	idleCommands, holdingCommands int
 }
@@ -101,7 +97,7 @@ type loadChecker struct {
 func (l *loadChecker) idle(client string) []Found {
 	f := l.facts
 	var busy []tenure
-	for _, a := range l.byClient[client] {
+	for _, a := range f.AcquisitionsOf(client) {
 		busy = append(busy, f.tenure(a))
 	}
 	slices.SortStableFunc(busy, func(x, y tenure) int { return cmp.Compare(x.From, y.From) })
@@ -129,7 +125,9 @@ func (l *loadChecker) idle(client string) []Found {
 		renews := s.Moved > 0 && facts.OwnerOf(s.Owner) == client
 		cleaning := s.T <= cleans ||
 			last.a.Doubtful() && s.T <= to+int64(f.History.Header.TTL)/orphanGrace && f.disturbed(client, s.Node, last.From, s.T)
-		isDelayed := f.HeldUp(client, s.Node, s.T) || f.QueuedBehindReply(client, s.Node, s.T)
+		sent := f.EarliestSend(client, s.Node, s.T)
+		mayBeCleanup := sent <= max(cleans, to+int64(f.History.Header.TTL)/orphanGrace)
+		isDelayed := sent <= to+room || mayBeCleanup && !f.IsNegligible(s.T-sent)
 		if isDelayed || cleaning && !(renews && f.Keys.Home(s.Key)) {
 			continue
 		}
@@ -185,7 +183,7 @@ func (l *loadChecker) waiterStorm(a *facts.Acquisition) (Found, bool) {
 // The trace does not show which thread sent a command.
 func (l *loadChecker) waited(a *facts.Acquisition) float64 {
 	var sum int64
-	for _, b := range l.byClient[a.Client] {
+	for _, b := range l.facts.AcquisitionsOf(a.Client) {
 		if b.Lock == a.Lock {
 			sum += max(0, min(a.Done, b.Done)-max(a.Invoked, b.Invoked))
 		}
@@ -209,7 +207,7 @@ func (l *loadChecker) busiest(sent []*facts.Touch) (most []*facts.Touch) {
 // arrive in a burst. Faults of the kinds in but are ignored.
 func (l *loadChecker) sentSince(t int64, arrived []*facts.Touch, but ...string) []*facts.Touch {
 	return slices.DeleteFunc(slices.Clone(arrived), func(s *facts.Touch) bool {
-		return l.facts.Struck(s.T-facts.LongestWay*int64(l.facts.History.Header.TTL), t, func(x *facts.Fault) bool {
+		return l.facts.Impaired(s.T-facts.LongestWay*int64(l.facts.History.Header.TTL), t, func(x *facts.Fault) bool {
 			return x.Fault != "error-reply" && x.Fault != "pause" && !slices.Contains(but, x.Fault) && x.Hits(s.Client, s.Node)
 		})
 	})
@@ -224,7 +222,7 @@ func (l *loadChecker) forHold(a *facts.Acquisition, end int) []*facts.Touch {
 		return sent
 	}
 	var asking []*facts.Acquisition
-	all, answered := l.byClient[a.Client], l.answered[a.Client]
+	all, answered := f.AcquisitionsOf(a.Client), l.answered[a.Client]
 	first := sort.Search(len(all), func(i int) bool { return answered[i] > int64(a.DoneIndex) })
 	for _, b := range all[first:] {
 		if b.InvokeIndex >= end {

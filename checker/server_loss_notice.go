@@ -152,7 +152,7 @@ func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, b
 
 // noticeAfterExpiry finds a notice that came after the lease had run out and another client
 // had acquired the lock. An expiry is known in advance, so it gets none of the time that
-// noticing other losses takes, unless the client was paused or its clock was off.
+// noticing other losses takes, unless a pause of the client or an error of its clock accounts for the delay.
 //
 //	0    c1 is granted the lock, TTL 10, and is cut off
 //	10   its key expires, and c2 is granted the lock
@@ -164,9 +164,10 @@ func (f evidence) noticeAfterExpiry(a *facts.Acquisition, at int64, loss int, gr
 	}
 	reported := a.BeliefEnd
 	late := reported - max(at, a.Quiet) - f.Slack() // inside a call the holder cannot see the notice
-	impaired := f.Struck(a.LeaseStart, reported, func(x *facts.Fault) bool {
+	cost := f.CostIn(a.LeaseStart, reported, func(x *facts.Fault) bool {
 		return (x.Fault == "pause" || x.Fault == "client-clock") && slices.Contains(x.On, a.Client)
 	})
+	impaired := cost >= late || !f.IsNegligible(cost) && cost >= late-int64(f.History.Header.TTL)/facts.TTLTolerance
 	granted, rival, taken := f.takenOver(a, grants)
 	if late <= 0 || impaired || !taken || rival < loss {
 		return Found{}, false
@@ -196,12 +197,15 @@ func (f evidence) releasedWithoutNotice(a *facts.Acquisition) bool {
 }
 
 // releasedInGoodTime reports whether a release succeeded when the lock had no reason to doubt its
-// lease: the first TTL was far from over, and no fault but a brief delay had occurred.
+// lease: the first TTL was far from over, and no fault but a brief delay had affected the hold.
 func (f evidence) releasedInGoodTime(a *facts.Acquisition) bool {
 	ttl := int64(f.History.Header.TTL)
-	return a.ReleaseOutcome == history.OK && a.ReleaseDone <= a.Invoked+ttl*2/3 && !f.Struck(0, a.ReleaseDone, func(x *facts.Fault) bool {
-		return !strings.HasPrefix(f.History.Events[x.StartIndex].Nemesis.Deed, "delay-") || x.Start < a.ReleaseDone-ttl/20
-	})
+	raisesDoubt := func(x *facts.Fault) bool {
+		isBriefDelay := strings.HasPrefix(f.History.Events[x.StartIndex].Nemesis.Deed, "delay-") && x.Start >= a.ReleaseDone-ttl/20
+		return !isBriefDelay && f.Concerns(x, a.Client)
+	}
+	isEarly := a.ReleaseOutcome == history.OK && a.ReleaseDone <= a.Invoked+ttl*2/3
+	return isEarly && !f.StillImpaired(a.Invoked, a.ReleaseDone, raisesDoubt)
 }
 
 // noticeInRelease finds a loss notice during such a release.

@@ -28,10 +28,11 @@ func (o *orphanChecker) noteVote(p facts.Place, l *keyLifetime, a *facts.Acquisi
 // missed the reply to its acquire has not tried.
 func (o *orphanChecker) releaseLost(p facts.Place, l *keyLifetime, a *facts.Acquisition) bool {
 	arrived := slices.ContainsFunc(l.touches, func(s *facts.Touch) bool { return s.Client == a.Client && s.T >= a.ReleaseInvoked })
-	return o.facts.Struck(a.ReleaseInvoked, a.ReleaseDone, func(x *facts.Fault) bool {
+	return o.facts.Impaired(a.ReleaseInvoked, a.ReleaseDone, func(x *facts.Fault) bool {
 		deed := o.facts.History.Events[x.StartIndex].Nemesis.Deed
 		onLink := slices.Contains(x.On, a.Client+"->"+p.Node)
-		return a.ReleaseOutcome != history.OK || onLink && (arrived || deed == "lose-request" || deed == "delay-request")
+		madeItFail := a.ReleaseOutcome != history.OK && o.facts.Concerns(x, a.Client)
+		return madeItFail || onLink && (arrived || deed == "lose-request" || deed == "delay-request")
 	})
 }
 

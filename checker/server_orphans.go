@@ -185,17 +185,19 @@ func (f evidence) demoted(p facts.Place, since int64) (int64, bool) {
 	if f.Sharded() {
 		return f.Succeeded(p, since)
 	}
-	deposed := false
-	for _, x := range f.Failovers() {
-		switch {
-		case x.On[0] == p.Node && x.Start >= since:
-			return x.Start, true
-		case x.Start > since:
-			return since, deposed
+	all := f.Failovers()
+	next := sort.Search(len(all), func(i int) bool { return all[i].Start >= since })
+	for ; next < len(all) && (all[next].Start == since || all[next].On[0] == p.Node); next++ {
+		if all[next].On[0] == p.Node {
+			return all[next].Start, true
 		}
-		deposed = x.On[0] == p.Node || deposed && x.On[1] != p.Node
 	}
-	return since, deposed
+	for _, x := range slices.Backward(all[:next]) {
+		if slices.Contains(x.On, p.Node) {
+			return since, x.On[0] == p.Node
+		}
+	}
+	return since, false
 }
 
 // checkLifetime checks what remains of a key after each tenure that it belongs to.
@@ -286,7 +288,7 @@ func (o *orphanChecker) late(p facts.Place, l *keyLifetime, t tenure) bool {
 func (o *orphanChecker) cleanupBlocked(p facts.Place, l *keyLifetime, t tenure) bool {
 	f := o.facts
 	soonest := facts.After(l.From, f.History.Header.TTL/facts.TTLTolerance) // the first clean-up
-	return f.Struck(t.cleanup, t.To+o.grace, func(x *facts.Fault) bool {
+	return f.Impaired(t.cleanup, t.To+o.grace, func(x *facts.Fault) bool {
 		return x.Hits(l.client, p.Node) &&
 			(x.Fault != "pause" || t.a.Outcome != history.Fail || x.Start > soonest || x.StopIndex < 0 || x.StopIndex > t.a.DoneIndex)
 	})
@@ -356,7 +358,7 @@ func (o *orphanChecker) renewed(p facts.Place, l *keyLifetime, free facts.Interv
 		if s.T >= free.To {
 			break
 		}
-		if s.Client == l.client && s.Moved > 0 && !f.HeldUp(l.client, p.Node, s.T) {
+		if s.Client == l.client && s.Moved > 0 && f.EarliestSend(l.client, p.Node, s.T) >= free.From+o.grace {
 			return s
 		}
 	}

@@ -20,7 +20,7 @@ const noQuorum = "QUORUM_NOT_REACHED"
 //
 // Split votes are never a quorum. An expired grant has another code and is left to noButValid, but
 // an expired attempt may be followed by a split one, whose code is then returned. So the votes must
-// be removed, or the call return, within half a TTL. With a short TTL, any fault excuses the call:
+// be removed, or the call return, within half a TTL. With a short TTL, a fault on any node excuses it:
 // a lock that waits for each node in turn may use up the TTL before the first vote. The check runs
 // only in the simulator, where all delay comes from faults.
 func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
@@ -28,7 +28,7 @@ func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
 	if f.Quorum() < 2 || !f.Complete() || a.Outcome != history.Fail || !slices.Contains([]string{noQuorum, codeRefused}, a.Code) {
 		return Found{}, false
 	}
-	if ttl < int64(time.Second) && len(f.Active(a.Invoked, a.Done)) > 0 {
+	if ttl < int64(time.Second) && f.troubled(a.Client, a.Invoked, a.Done) {
 		return Found{}, false
 	}
 	b := &ballot{cast: map[facts.Place]*facts.Touch{}}
@@ -45,7 +45,7 @@ func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
 			delete(b.cast, s.Place)
 			b.whole = nil
 		}
-		if s.Client == a.Client && s.Made() && facts.OwnerOf(s.Owner) == a.Client && !f.disturbed(a.Client, s.Node, a.Invoked-ttl, a.Done) && !f.fromEarlierAcquire(a, s) {
+		if s.Client == a.Client && s.Made() && facts.OwnerOf(s.Owner) == a.Client && f.isTimelyVote(a, s) {
 			b.vote(s, f.Quorum())
 		}
 	}
@@ -53,6 +53,27 @@ func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
 		return f.hadQuorum(a, b), true
 	}
 	return Found{}, false
+}
+
+// isTimelyVote reports whether a vote belongs to an acquire, and no fault can have kept its reply from the client. A
+// fault shortly before the acquire may have broken the connection, so that the client gave up on the node while it
+// reconnected. That is not so if the vote came at once, or if the node has served the client since.
+func (f evidence) isTimelyVote(a *facts.Acquisition, s *facts.Touch) bool {
+	if f.delayed(a.Client, s.Node, a.Invoked, a.Done) || f.fromEarlierAcquire(a, s) {
+		return false
+	}
+	if f.IsNegligible(s.T - a.Invoked) {
+		return true
+	}
+	since := a.Invoked - int64(f.History.Header.TTL)
+	earlier, _ := facts.Split(f.Keys.ByClient[a.Client], a.InvokeIndex)
+	_, recent := facts.SplitAt(earlier, since)
+	for _, served := range recent {
+		if served.Node == s.Node && !facts.IsError(served.Reply) {
+			since = served.T
+		}
+	}
+	return !f.disturbed(a.Client, s.Node, since, a.Invoked)
 }
 
 func (f evidence) hadQuorum(a *facts.Acquisition, b *ballot) Found {

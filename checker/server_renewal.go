@@ -116,23 +116,10 @@ func (f evidence) neglected(a *facts.Acquisition, end int64) (Found, bool) {
 	if slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool { return l.From < end-half/5 }) {
 		return Found{}, false
 	}
-	nodes := map[string]bool{}
-	for _, s := range f.Keys.Of(a.Client, a.InvokeIndex, len(f.History.Events)) {
-		if s.Key != a.Key {
-			continue
-		}
-		nodes[s.Node] = true
-		if s.T > from && s.T < end+f.Slack() && !onlyReadToken(s, a) {
-			return Found{}, false
-		}
-	}
-	reached := 0
-	for node := range nodes {
-		if !f.disturbed(a.Client, node, from, end) {
-			reached++
-		}
-	}
-	if reached < f.Quorum() {
+	_, sent := facts.SplitAt(f.Keys.ByClient[a.Client], from+1)
+	sent, _ = facts.SplitAt(sent, end+f.Slack())
+	hasTried := slices.ContainsFunc(sent, func(s *facts.Touch) bool { return s.Key == a.Key && !onlyReadToken(s, a) })
+	if hasTried || !f.couldRenew(a, from, end) {
 		return Found{}, false
 	}
 	last := a.DoneIndex
@@ -148,6 +135,23 @@ func (f evidence) neglected(a *facts.Acquisition, end int64) (Found, bool) {
 			a.Client, f.TheLock(a.Lock), f.At(f.History.Events[last].T), f.At(end), a.Client, a.Client, f.At(from))}, true
 }
 
+// couldRenew reports whether no fault in [from, to] affected a holder and the nodes that it needed for a renewal: a
+// quorum, or each node that was the primary then. A node that was promoted later could not have renewed the lease.
+func (f evidence) couldRenew(a *facts.Acquisition, from, to int64) bool {
+	nodes := f.nodesInUse(a.Client, from, to)
+	reached := 0
+	for _, node := range nodes {
+		hasKey := len(f.Keys.ByPlace[facts.Place{Node: node, Key: a.Key}]) > 0
+		if (hasKey || f.OneCounts()) && !f.disturbed(a.Client, node, from, to) {
+			reached++
+		}
+	}
+	if f.OneCounts() {
+		return reached == len(nodes)
+	}
+	return reached >= f.Quorum()
+}
+
 // neverRetried finds a renewer that never tried again after an error reply, although there was time.
 // One that merely renews rarely sends something within a TTL, even if too late:
 //
@@ -158,6 +162,9 @@ func (f evidence) neverRetried(a *facts.Acquisition, end int64) (Found, bool) {
 	ttl := int64(f.History.Header.TTL)
 	var last *facts.Touch
 	for _, s := range f.Keys.Of(a.Client, a.DoneIndex, len(f.History.Events)) {
+		if s.T >= end+ttl {
+			break
+		}
 		switch {
 		case s.Key != a.Key:
 		case s.T < end:

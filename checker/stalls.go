@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -118,18 +117,13 @@ func (f evidence) stallMatters(on string, l overdue, alone bool) bool {
 	case on == history.Harness:
 		return !alone && !l.clock
 	}
-	return !alone && !slices.Contains(f.Clients(), on)
+	return !alone && len(f.AcquisitionsOf(on)) == 0
 }
 
 // lostIn returns how much time stalls can have cost within l's interval, excluding pauses of its
 // client: a paused client loses nothing.
 func (f evidence) lostIn(stalls []stalled, l overdue) int64 {
-	var pauses []facts.Interval
-	for _, x := range f.Faults {
-		if x.Fault == "pause" && slices.Contains(x.On, l.client) {
-			pauses = append(pauses, facts.Interval{From: x.Start, To: x.Stop})
-		}
-	}
+	pauses := f.Pauses(l.client, l.From, l.To)
 	calls := []facts.Interval{l.Interval}
 	if l.mostlyLocal {
 		calls = f.callsOf(l.client)
@@ -304,15 +298,13 @@ func (f evidence) sentLate(s *facts.Touch) overdue {
 	return overdue{client: s.Client, Interval: facts.Interval{From: s.T - missing, To: s.T}, by: missing - int64(f.History.Header.TTL)/facts.TTLTolerance}
 }
 
-// minNodeTimeout returns the least delay that may make a lock give up on a node. A quorum lock
-// allows each node a twentieth of the TTL, part of which a busy machine's usual latency takes. A
-// single-node lock waits longer.
+// minNodeTimeout returns the least delay that may make a lock give up on a node. A single-node lock
+// waits longer than a quorum lock.
 func (f evidence) minNodeTimeout() int64 {
-	ttl := int64(f.History.Header.TTL)
 	if f.Quorum() > 1 {
-		return min(ttl/20, int64(50*time.Millisecond)) / 2
+		return facts.LeastTimeout(&f.History.Header)
 	}
-	return ttl / orphanGrace
+	return int64(f.History.Header.TTL) / orphanGrace
 }
 
 // gaveUpOn returns the margin of a call in which a lock may have given up on a slow node.

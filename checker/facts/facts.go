@@ -28,6 +28,8 @@ type Facts struct {
 	Faults []Fault
 	// Never lists faults whose trigger did not fire.
 	Never []string
+	// Skipped lists the faults that were impossible when their trigger fired, each with the reason.
+	Skipped []string
 	// Resource lists the arrivals at the protected resource.
 	Resource []Arrival
 	// Phases in order.
@@ -42,6 +44,11 @@ type Facts struct {
 	successions []succession
 	// follows maps a token to the first token of the same hold.
 	follows map[string]string
+	// byClient has each client's acquisitions in invoke order.
+	byClient map[string][]*Acquisition
+	// faultIndex finds the faults near a time, and failovers caches [Facts.Failovers].
+	faultIndex faultIndex
+	failovers  []Fault
 }
 
 // Interval is the half-open time interval [From, To).
@@ -222,6 +229,9 @@ func (f *Facts) Clients() []string {
 	}
 	return out
 }
+
+// AcquisitionsOf returns a client's acquisitions in invoke order. It is empty for a name that is not a client's.
+func (f *Facts) AcquisitionsOf(client string) []*Acquisition { return f.byClient[client] }
 
 // Outstayed returns when the holder's latest lease before t ended, and how long its belief
 // continued without a lease. A new lease that begins after t ends that period:

@@ -22,7 +22,15 @@ func (x *Fault) Hits(client, node string) bool {
 	case x.Fault == "lose-reply" || x.Fault == "strike":
 		return false
 	}
-	return slices.Contains(x.On, client+"->"+node) || slices.Contains(x.On, node+"->"+client)
+	return x.onLink(client, node) || x.onLink(node, client)
+}
+
+// onLink reports whether a fault is on the link from one party to another.
+func (x *Fault) onLink(from, to string) bool {
+	return slices.ContainsFunc(x.On, func(on string) bool {
+		rest, isFrom := strings.CutPrefix(on, from)
+		return isFrom && strings.HasPrefix(rest, "->") && rest[len("->"):] == to
+	})
 }
 
 // Disables reports whether a client can do nothing during a fault: it is paused, or cannot
@@ -64,13 +72,16 @@ func (x *Fault) Felt(ttl time.Duration) int64 {
 	if slices.Contains([]string{"cut", "partition", "disconnect"}, x.Fault) {
 		more = max(more, end-x.Start)
 	}
+	if x.Fault == "delay" {
+		more = min(more, After(x.Cost(), ttl/RoundGap))
+	}
 	return After(end, time.Duration(more))
 }
 
 // Struck reports whether a fault that satisfies match was active at some time in [from, to].
 func (f *Facts) Struck(from, to int64, match func(*Fault) bool) bool {
-	for i := range f.Faults {
-		if x := &f.Faults[i]; x.Start <= to && x.Ends() >= from && match(x) {
+	for x := range f.FaultsNear(from, to) {
+		if x.Start <= to && x.Ends() >= from && match(x) {
 			return true
 		}
 	}
@@ -89,32 +100,32 @@ func (f *Facts) HeldUp(client, node string, t int64) bool {
 
 // HeldUpIn reports whether a fault may have delayed a command sent in [from, to].
 func (f *Facts) HeldUpIn(client, node string, from, to int64) bool {
-	return f.Struck(from, to, func(x *Fault) bool { return x.Hits(client, node) || x.DelaysRequest(client, node) })
+	return f.Impaired(from, to, func(x *Fault) bool { return x.Hits(client, node) || x.DelaysRequest(client, node) })
 }
 
 // DelaysRequest reports whether the fault delays a single request from client to node.
 func (x *Fault) DelaysRequest(client, node string) bool {
-	return x.late && slices.Contains(x.On, client+"->"+node)
+	return x.late && x.onLink(client, node)
 }
 
-// QueuedBehindReply reports whether a command that a node executed at t may have waited in its client for a delayed
-// reply, such as that of a handshake or of a script that the node did not have.
-func (f *Facts) QueuedBehindReply(client, node string, t int64) bool {
-	from := t - LongestWay*int64(f.History.Header.TTL)
-	return f.Struck(from, t, func(x *Fault) bool { return x.lateReply && x.Between(client, node) })
-}
-
-// Paused returns the total length of a client's pauses that touch [from, to]. Each counts in
+// Paused returns for how long a client was paused by the pauses that touch [from, to]. Each counts in
 // full: a client that is paused just before its call begins already has its deadline set.
-func (f *Facts) Paused(client string, from, to int64) int64 {
-	var sum int64
-	for i := range f.Faults {
-		x := &f.Faults[i]
-		if x.Fault == "pause" && slices.Contains(x.On, client) && x.Start <= to && x.Stop >= from {
-			sum += x.Stop - x.Start
-		}
+func (f *Facts) Paused(client string, from, to int64) (sum int64) {
+	for _, pause := range f.Pauses(client, from, to) {
+		sum += pause.To - pause.From
 	}
 	return sum
+}
+
+// Pauses returns the pauses of a client that touch [from, to]. Pauses that overlap each other are joined.
+func (f *Facts) Pauses(client string, from, to int64) []Interval {
+	var pauses []Interval
+	for x := range f.FaultsNear(from, to) {
+		if x.Fault == "pause" && slices.Contains(x.On, client) && x.Start <= to && x.Stop >= from {
+			pauses = append(pauses, Interval{From: x.Start, To: x.Stop})
+		}
+	}
+	return Joined(pauses)
 }
 
 // Slack returns the tolerance for times in the history. It is 0 in the simulator. On real
@@ -140,7 +151,22 @@ func (f *Facts) Soon(index int) int {
 
 // Between reports whether a fault affects the client, the node, or a link between them.
 func (x *Fault) Between(client, node string) bool {
+	isOnEither := slices.Contains(x.On, client) || slices.Contains(x.On, node)
+	return len(x.On) == 0 || isOnEither || x.onLink(client, node) || x.onLink(node, client)
+}
+
+// clientFaults are the faults whose target is a client.
+var clientFaults = []string{"pause", "crash", "client-clock", "cancel", "cancel-release", "shutdown"}
+
+// Concerns reports whether a fault can affect a client's calls on the lock. A fault on another client, on another
+// client's links, or on a link to the resource cannot.
+func (f *Facts) Concerns(x *Fault, client string) bool {
+	isStranger := func(party string) bool {
+		isClient := len(f.byClient[party]) > 0 || slices.Contains(clientFaults, x.Fault)
+		return party == "resource" || isClient && party != client
+	}
 	return len(x.On) == 0 || slices.ContainsFunc(x.On, func(on string) bool {
-		return on == client || on == node || on == client+"->"+node || on == node+"->"+client
+		from, to, isLink := strings.Cut(on, "->")
+		return !isStranger(from) && !(isLink && isStranger(to))
 	})
 }

@@ -24,6 +24,11 @@ type Fault struct {
 	// phase, which is when everything has been healed, or else the end of the
 	// history.
 	Stop int64
+	// cost is the result of [Fault.Cost] if isMeasured is set.
+	cost       int64
+	isMeasured bool
+	// spent is when a fault on a single command can no longer have an effect, or 0 if that is not known.
+	spent int64
 	// description is used in summaries: "pause (c1 paused, 0.20s to 15.20s)".
 	description string
 }
@@ -51,6 +56,9 @@ func (f *Facts) faults() {
 		case n.Phase == history.Never:
 			f.Never = append(f.Never, n.Fault)
 			continue
+		case n.Phase == history.Skipped:
+			f.Skipped = append(f.Skipped, fmt.Sprintf("%s (%s)", n.Fault, n.What))
+			continue
 		}
 		if n.Phase == history.Start {
 			open[n.ID] = len(f.Faults)
@@ -69,7 +77,10 @@ func (f *Facts) faults() {
 			fault.Stop = at
 		}
 		fault.description = f.describe(fault)
+		fault.measure(f.History.Header.TTL)
 	}
+	f.indexFaults()
+	f.findFailovers()
 }
 
 // deliversLate reports whether a strike delays its request, as opposed to losing it or affecting

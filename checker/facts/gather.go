@@ -11,7 +11,7 @@ import (
 // takes malformed histories too, without promising anything about the result.
 func Gather(h *history.History) *Facts {
 	h = normalizeVotes(h)
-	f := &Facts{History: h, ByAcq: map[int]*Acquisition{}, Final: -1}
+	f := &Facts{History: h, ByAcq: map[int]*Acquisition{}, byClient: map[string][]*Acquisition{}, Final: -1}
 	if n := len(h.Events); n > 0 {
 		f.End = h.Events[n-1].T
 	}
@@ -47,6 +47,7 @@ func Gather(h *history.History) *Facts {
 	if f.misleadingOwners() {
 		return Gather(withoutOwners(h))
 	}
+	f.endStrikes()
 	f.findAuxiliaryKeys()
 	grants := f.Grants()
 	for _, lock := range f.Locks {
@@ -168,6 +169,7 @@ func (g *gatherer) acquire(i int, t int64, op *history.Op) {
 			CrashIndex: -1, AbandonIndex: -1, BeliefEndIndex: -1, Noticed: -1, Quiet: t, LastAct: t, Gone: Never}
 		f.ByAcq[op.Acq] = a
 		f.Acquisitions = append(f.Acquisitions, a)
+		f.byClient[op.Client] = append(f.byClient[op.Client], a)
 		g.clients[op.Client] = append(g.clients[op.Client], a)
 		of := OfClient{op.Client, op.Lock}
 		g.asked[of] = append(g.asked[of], a)

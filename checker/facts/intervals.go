@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"slices"
+	"sort"
 )
 
 // Joined sorts the intervals in place and returns them with those that touch merged.
@@ -57,6 +58,12 @@ func Outside(excluded []Interval, in Interval) []Interval {
 		}
 	}
 	return append(out, in)
+}
+
+// Touching returns those of the sorted, disjoint intervals that overlap or touch in.
+func Touching(all []Interval, in Interval) []Interval {
+	all = all[sort.Search(len(all), func(i int) bool { return all[i].To >= in.From }):]
+	return all[:sort.Search(len(all), func(i int) bool { return all[i].From > in.To })]
 }
 
 // Latest returns the running maximum of end over list. It allows a binary search for the first

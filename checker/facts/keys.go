@@ -281,7 +281,7 @@ func (s *Touch) inherit(last *Touch) {
 
 // Restarted reports whether a node was down or restarting at some time in [from, to].
 func (f *Facts) Restarted(node string, from, to int64) bool {
-	for _, x := range f.Faults {
+	for x := range f.FaultsNear(from, to) {
 		died := x.Fault == "kill" && slices.Contains(x.On, node) || x.Fault == "failover" && len(x.On) > 0 && x.On[0] == node
 		if died && x.Start <= to && from <= x.Stop {
 			return true

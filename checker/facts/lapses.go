@@ -94,17 +94,14 @@ func (f *Facts) findLapses() {
 }
 
 // Failovers returns the faults that made another node the primary.
-func (f *Facts) Failovers() []Fault {
-	if !f.History.Header.Replicates() {
-		return nil
-	}
-	var out []Fault
+func (f *Facts) Failovers() []Fault { return f.failovers }
+
+func (f *Facts) findFailovers() {
 	for _, x := range f.Faults {
-		if (x.Fault == "failover" || x.Fault == history.Promotion) && len(x.On) == 2 {
-			out = append(out, x)
+		if f.History.Header.Replicates() && (x.Fault == "failover" || x.Fault == history.Promotion) && len(x.On) == 2 {
+			f.failovers = append(f.failovers, x)
 		}
 	}
-	return out
 }
 
 // WatchEnd returns the index of the event up to which the nodes must store an acquisition's token
@@ -292,7 +289,7 @@ func (c *lapseTracker) promote(unit, node string, index int, t int64) {
 	}
 	if old != "" {
 		c.demoted[Place{old, unit}] = true
-		c.facts.successions = append(c.facts.successions, succession{Place: Place{old, unit}, t: t})
+		c.facts.successions = append(c.facts.successions, succession{Place: Place{old, unit}, heir: node, t: t})
 	}
 	c.primary[unit] = node
 	delete(c.demoted, Place{node, unit})
@@ -334,6 +331,10 @@ func (c *lapseTracker) recount(token string, index int, t int64, cause, by strin
 			}
 			a.Lapses = append(a.Lapses, l)
 		}
+	}
+	if len(kept) == 0 {
+		delete(c.active, token) // each promotion visits all of them
+		return
 	}
 	c.active[token] = kept
 }

@@ -196,10 +196,14 @@ func (l *leaseTracker) touch(index int) *Touch {
 //	7.84  the key expires, one TTL after the SET
 func (f *Facts) executed(e *history.Event) int64 {
 	clock, slack := e.Server.Clock, f.Slack()
-	if slack > 0 && clock > 0 && e.T-clock > slack && !slices.ContainsFunc(f.Faults, func(x Fault) bool { return x.Fault == "clock" }) {
-		return clock
+	if slack == 0 || clock <= 0 || e.T-clock <= slack {
+		return e.T
 	}
-	return e.T
+	setsClock := func(x *Fault) bool { return x.Fault == "clock" && x.Between("", e.Server.Node) }
+	if f.Impaired(clock-slack, e.T+slack, setsClock) {
+		return e.T
+	}
+	return clock
 }
 
 // RoundGap bounds the gap between consecutive votes of one round to TTL/RoundGap. An acquire or

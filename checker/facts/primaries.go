@@ -1,5 +1,10 @@
 package facts
 
+import (
+	"slices"
+	"sort"
+)
+
 // In a Redis Cluster each key has its own primary, since slots fail over and migrate
 // independently. This file determines which keys share a primary.
 
@@ -23,18 +28,42 @@ func (f *Facts) failoverUnit(key string) string {
 	return ""
 }
 
-// succession records when a node stopped being the primary of a failover unit.
+// succession records when a node stopped being the primary of a failover unit, and its heir.
 type succession struct {
 	Place // Key holds the failover unit
+	heir  string
 	t     int64
+}
+
+// successionsSince returns the changes of primary at or after t.
+func (f *Facts) successionsSince(t int64) []succession {
+	return f.successions[sort.Search(len(f.successions), func(i int) bool { return f.successions[i].t >= t }):]
 }
 
 // Succeeded returns the first time at or after since when a Redis Cluster node stopped serving a key.
 func (f *Facts) Succeeded(p Place, since int64) (int64, bool) {
-	for _, s := range f.successions {
-		if s.Place == p && s.t >= since {
+	for _, s := range f.successionsSince(since) {
+		if s.Place == p {
 			return s.t, true
 		}
 	}
 	return 0, false
+}
+
+// Primaries returns the nodes that were the primary of a key at some time in [from, to]. It is empty if the primary
+// had never changed by then.
+func (f *Facts) Primaries(key string, from, to int64) (nodes []string) {
+	unit := f.failoverUnit(key)
+	upTo := f.successions[:len(f.successions)-len(f.successionsSince(to+1))]
+	for _, s := range slices.Backward(upTo) {
+		if s.Key != unit {
+			continue
+		}
+		nodes = append(nodes, s.heir)
+		if s.t < from {
+			break
+		}
+		nodes = append(nodes, s.Node)
+	}
+	return nodes
 }

@@ -18,10 +18,6 @@ func (f *Facts) followTokens() {
 	f.follows = map[string]string{}
 	seen := map[string]bool{}
 	owners := map[Place]string{}
-	byClient := map[string][]*Acquisition{}
-	for _, a := range f.Acquisitions {
-		byClient[a.Client] = append(byClient[a.Client], a)
-	}
 	for i := range f.History.Events {
 		e := &f.History.Events[i]
 		s := e.Server
@@ -45,7 +41,7 @@ func (f *Facts) followTokens() {
 		if _, ok := f.follows[s.Owner]; !ok && !fresh {
 			continue
 		}
-		if s.Client != "" && OwnerOf(was) == s.Client && OwnerOf(s.Owner) == s.Client && holdsOnly(byClient[s.Client], e.T) && f.token(was) != s.Owner {
+		if s.Client != "" && OwnerOf(was) == s.Client && OwnerOf(s.Owner) == s.Client && holdsOnly(f.byClient[s.Client], e.T) && f.token(was) != s.Owner {
 			f.follows[s.Owner] = f.token(was)
 		}
 	}

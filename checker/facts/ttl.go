@@ -23,7 +23,7 @@ func (f *Facts) Waited(s *Touch, a *Acquisition) bool {
 	if made < a.Invoked || !s.Made() && s.Moved < 0 {
 		return false
 	}
-	return f.Struck(made, s.T, func(x *Fault) bool {
+	return f.Impaired(made, s.T, func(x *Fault) bool {
 		// A request is delivered as soon as a halting fault ends.
 		gone := slices.Contains(haltingFaults, x.Fault) && After(x.Ends(), f.History.Header.TTL/TTLTolerance) < s.T
 		return !gone && (x.Hits(s.Client, s.Node) || x.DelaysRequest(s.Client, s.Node))

@@ -58,21 +58,41 @@ func lastCommandOf(events []history.Event, release *history.Op) int {
 	return -1
 }
 
-// shortensExpiry reports whether a command keeps its key for more than margin, with the same owner,
-// and brings its expiry forward by more than margin.
+// shortensExpiry reports whether a command keeps its key for more than margin, with the same owner, and brings the
+// expiry that was last set forward by more than margin. That must be true on the node's clock and in real time. If
+// the node's clock has jumped, only one of them shows it:
+//
+//	0  HINCRBY, PEXPIRE 10000    the key lasts until 10
+//	1  the clock jumps back      the key lasts until 20
+//	2  HINCRBY, PEXPIRE 10000    an inner release: the key lasts until 12
 func shortensExpiry(before []history.Event, command history.Event, margin time.Duration) bool {
 	s := command.Server
 	if s.Owner == "" || time.Duration(s.PTTL)*time.Millisecond <= margin {
 		return false
 	}
+	set, ok := lastExpirySet(before, s)
+	return ok && nodeExpiry(set.Server)-nodeExpiry(s) > margin && expiry(set)-expiry(command) > margin
+}
+
+// lastExpirySet returns the event since which the key of s has had its owner and its previous expiry.
+func lastExpirySet(before []history.Event, s *history.Server) (set history.Event, ok bool) {
+	const rounding = 2 * time.Millisecond
 	for _, e := range slices.Backward(before) {
-		if p := e.Server; p != nil && p.Node == s.Node && p.Key == s.Key {
-			// On the node's own clock, so that a jump of it does not look like a new expiry.
-			earlier := time.Duration(p.Clock-s.Clock) + time.Duration(p.PTTL-s.PTTL)*time.Millisecond
-			return p.Owner == s.Owner && earlier > margin
+		p := e.Server
+		if p == nil || p.Node != s.Node || p.Key != s.Key {
+			continue
 		}
+		if p.Owner != s.Owner || ok && (nodeExpiry(p)-nodeExpiry(set.Server)).Abs() > rounding {
+			break
+		}
+		set, ok = e, true
 	}
-	return false
+	return set, ok
+}
+
+// nodeExpiry returns the time on the node's clock at which the key of a server event expires.
+func nodeExpiry(s *history.Server) time.Duration {
+	return time.Duration(s.Clock) + time.Duration(s.PTTL)*time.Millisecond
 }
 
 // expiry returns the time of the run at which the key of a server event expires.

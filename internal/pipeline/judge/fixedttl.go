@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 )
@@ -64,6 +65,9 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 		asked, got := h.Header.TTL, time.Duration(h.Events[v.Ops[0]].Server.PTTL)*time.Millisecond
 		own := got.Round(time.Second)
 		rounded, wrongUnit := (own-asked).Abs() < time.Second, (own-1000*asked).Abs() <= time.Second
+		if followsClock(h.Events[v.Ops[0]], asked) {
+			continue
+		}
 		if own <= 0 || own > impl.MostTTL || (got-own).Abs() > own/100 || rounded || wrongUnit {
 			continue
 		}
@@ -78,4 +82,12 @@ func setsFirstExpiry(events []history.Event, i int) bool {
 	return !slices.ContainsFunc(events[:i], func(e history.Event) bool {
 		return e.Server != nil && e.Server.Key == events[i].Server.Key && e.Server.PTTL > 0
 	})
+}
+
+// followsClock reports whether a command's expiry is the requested one, given as a time of day to a node whose clock
+// was off. Such a lock has no TTL of its own.
+func followsClock(command history.Event, asked time.Duration) bool {
+	offset := time.Duration(command.Server.Clock - command.T)
+	got := time.Duration(command.Server.PTTL) * time.Millisecond
+	return (got + offset - asked).Abs() < asked/facts.TTLTolerance
 }

@@ -1,0 +1,191 @@
+package facts
+
+import (
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/history"
+)
+
+// This file measures faults, so that a check excuses something only for a fault that was large enough to cause it.
+
+// messagesPerCall is how often a slow link can delay one call: a new connection has a handshake, and a script may
+// have to be loaded.
+const messagesPerCall = 10
+
+// A history records the size of a fault, and the command that it strikes, in the fault's description.
+var (
+	sizeText    = regexp.MustCompile(`(?:slower by|jumps|comes) (?:([0-9.e+-]+) TTL)?(\S*)`)
+	rateText    = regexp.MustCompile(`runs at (\S+) times`)
+	commandText = regexp.MustCompile(`of (\S+) (?:number )?(\d+) from`)
+)
+
+// Cost returns the most time that a fault can add to one call, or by which it can put a clock off. It is [Never] for
+// a fault that can make a call fail or lose data, and if the history does not show the size.
+func (x *Fault) Cost() int64 {
+	if !x.isMeasured {
+		return Never
+	}
+	return x.cost
+}
+
+// measure sets the cost of a fault whose stop is known.
+func (x *Fault) measure(ttl time.Duration) {
+	length := float64(x.Stop - x.Start)
+	cost, isKnown := parseSize(x.What, ttl)
+	switch x.Fault {
+	case "pause", "stall":
+		cost, isKnown = length, true
+	case "delay":
+		cost *= messagesPerCall
+	case "clock", "client-clock":
+		if m := rateText.FindStringSubmatch(x.What); m != nil {
+			rate, err := strconv.ParseFloat(m[1], 64)
+			cost, isKnown = math.Abs(rate-1)*length, err == nil
+		}
+	case "strike":
+	default:
+		return
+	}
+	if isKnown && cost < float64(Farthest) {
+		x.cost, x.isMeasured = int64(cost), true
+	}
+}
+
+// parseSize returns the nanoseconds in a description such as "c1-n1 slower by 0.2 TTL" or "clock jumps 1ms back".
+func parseSize(what string, ttl time.Duration) (size float64, ok bool) {
+	m := sizeText.FindStringSubmatch(what)
+	if m == nil || m[1]+m[2] == "" {
+		return 0, false
+	}
+	share, fixed := 0.0, time.Duration(0)
+	var err error
+	if m[1] != "" {
+		share, err = strconv.ParseFloat(m[1], 64)
+	}
+	if m[2] != "" && err == nil {
+		fixed, err = time.ParseDuration(m[2])
+	}
+	return math.Abs(share*float64(ttl) + float64(fixed)), err == nil
+}
+
+// endStrikes finds when each fault on a single command had done its work. Such a fault has no recorded stop, but
+// cannot affect a client that has long since sent more commands than the fault has waited for.
+func (f *Facts) endStrikes() {
+	for i := range f.Faults {
+		x := &f.Faults[i]
+		if x.Fault != "strike" && x.Fault != "lose-reply" || len(x.On) != 1 {
+			continue
+		}
+		by, isDelay := parseSize(x.What, f.History.Header.TTL)
+		if at, ok := f.struckBy(x); ok && (!isDelay || x.isMeasured) {
+			x.spent = After(at+int64(by), LongestWay*f.History.Header.TTL)
+		}
+	}
+}
+
+// struckBy returns a time by which a fault on a single command had met it.
+func (f *Facts) struckBy(x *Fault) (int64, bool) {
+	m := commandText.FindStringSubmatch(x.What)
+	if m == nil {
+		return 0, false
+	}
+	client, node, _ := strings.Cut(x.On[0], "->")
+	if x.Fault == "lose-reply" {
+		client, node = node, client
+	}
+	left, _ := strconv.Atoi(m[2])
+	last := int64(-1)
+	_, later := Split(f.Keys.ByClient[client], x.StartIndex)
+	for _, s := range later {
+		isSameCommand := s.T <= last+f.Slack() // a script has an event for each of its keys
+		if s.Node != node || m[1] != "command" && m[1] != s.Cmd || isSameCommand {
+			continue
+		}
+		if last, left = s.T, left-1; left < 0 {
+			return s.T, true
+		}
+	}
+	return 0, false
+}
+
+// LeastTimeout returns the least delay that may make a lock give up on a node. A quorum lock allows each node a
+// twentieth of the TTL or 50 ms, half of which a busy machine's usual latency takes.
+func LeastTimeout(h *history.Header) int64 { return int64(min(h.TTL/20, 50*time.Millisecond)) / 2 }
+
+// IsNegligible reports whether faults with a total cost are too small to make a lock behave differently.
+func (f *Facts) IsNegligible(cost int64) bool {
+	return cost < max(1, LeastTimeout(&f.History.Header))
+}
+
+// CostIn returns the total cost of the faults that satisfy match and were active at some time in [from, to].
+func (f *Facts) CostIn(from, to int64, match func(*Fault) bool) int64 {
+	return f.sumCosts(from, to, func(x *Fault) bool { return x.Ends() >= from && match(x) })
+}
+
+// Impaired reports whether the faults that satisfy match, and were active in [from, to], are not negligible together.
+func (f *Facts) Impaired(from, to int64, match func(*Fault) bool) bool {
+	return !f.IsNegligible(f.CostIn(from, to, match))
+}
+
+// StillImpaired is like [Facts.Impaired], but includes the faults that had ended and could still be felt.
+func (f *Facts) StillImpaired(from, to int64, match func(*Fault) bool) bool {
+	isFelt := func(x *Fault) bool { return x.Felt(f.History.Header.TTL) >= from && match(x) }
+	return !f.IsNegligible(f.sumCosts(from, to, isFelt))
+}
+
+func (f *Facts) sumCosts(from, to int64, match func(*Fault) bool) (sum int64) {
+	for x := range f.FaultsNear(from, to) {
+		if x.Start <= to && !x.isSpentBy(from) && match(x) {
+			sum = After(sum, time.Duration(x.Cost()))
+		}
+	}
+	return sum
+}
+
+// isSpentBy reports whether a fault on a single command can have no effect from t on.
+func (x *Fault) isSpentBy(t int64) bool { return x.spent > 0 && x.spent < t }
+
+// EarliestSend returns the earliest time at which a client can have sent a command that a node executed at t, not
+// counting the usual latency. Faults can pass a request on to each other:
+//
+//	3    c1 sends a release, and is cut off until 6
+//	5    n1 stalls until 9
+//	9    n1 executes the release, which may be from 3
+func (f *Facts) EarliestSend(client, node string, t int64) int64 {
+	ttl := f.History.Header.TTL
+	oldest, sent := t-LongestWay*int64(ttl), t
+	for _, x := range slices.Backward(slices.Collect(f.FaultsNear(oldest, t))) {
+		// A client may wait for a delayed reply, such as a handshake's, before it sends the command.
+		delays := x.Hits(client, node) || x.DelaysRequest(client, node) || x.lateReply && x.Between(client, node)
+		if !delays || x.Start > sent || x.Ends() < oldest || x.isSpentBy(t) {
+			continue
+		}
+		switch cost := x.Cost(); {
+		case f.IsNegligible(cost):
+			if x.Ends() >= sent-cost {
+				sent -= cost
+			}
+		case cost >= LongestWay*int64(ttl) || sent-messagesPerCall*cost-int64(ttl)/RoundGap <= x.Ends():
+			sent = x.Start // a client that has timed out tries again, so the delay may exceed the cost
+		}
+	}
+	return sent
+}
+
+// OutlastsBy returns how much longer than its TTL a key or a permit can last because of a fault on a clock, or
+// [Never] if that is not known. Overlapping steps add up, and overlapping rates multiply.
+func (f *Facts) OutlastsBy(x *Fault) int64 {
+	offset := f.CostIn(x.Start, x.Stop, (*Fault).OnClock)
+	if offset == x.Cost() {
+		return offset
+	}
+	return After(offset, time.Duration(offset))
+}
+
+// OnClock reports whether a fault changes the clock of a node or a client.
+func (x *Fault) OnClock() bool { return x.Fault == "clock" || x.Fault == "client-clock" }
