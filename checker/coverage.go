@@ -65,15 +65,16 @@ func coverage(f evidence) Result {
 	if h := &f.History.Header; want.Redirects && (h.Moved == 0 || h.Asked == 0) {
 		miss("clients were redirected %d times by MOVED and %d times by ASK, want both", h.Moved, h.Asked)
 	}
-	skipped := f.Skipped
-	if n := len(f.Never) + len(skipped); n > 0 {
+	if f.History.Header.Random != "" { // some of its many faults always come too late, or are impossible
+		unmet = append(f.randomCoverage(r.Figures), unmet...)
+	} else if n := len(f.Never) + len(f.Skipped); n > 0 {
 		r.Figures[FigureUnstruck] = float64(n)
-	}
-	for _, fault := range f.Never {
-		miss("a fault was never triggered: %s", fault)
-	}
-	for _, fault := range skipped {
-		miss("a fault was impossible, and was skipped: %s", fault)
+		for _, fault := range f.Never {
+			miss("a fault was never triggered: %s", fault)
+		}
+		for _, fault := range f.Skipped {
+			miss("a fault was impossible, and was skipped: %s", fault)
+		}
 	}
 	if why := f.History.Header.Stopped; why != "" { // it explains whatever else is unmet
 		unmet = []string{"it was stopped early, because " + why}
