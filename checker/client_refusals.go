@@ -85,7 +85,7 @@ func (f evidence) aftermath(lock string) []facts.Interval {
 		}
 		end := int64(facts.Never)
 		if isObserved {
-			end = facts.After(x.Felt(f.History.Header.TTL), facts.LongestWay*f.History.Header.TTL)
+			end = facts.After(x.Felt(f.History.Header.TTL), f.History.Header.TTL/facts.RoundGap)
 			for _, in := range facts.Touching(busy(), facts.Interval{From: end, To: end}) {
 				end = in.To
 			}
@@ -118,11 +118,19 @@ func (f evidence) refused(r *Result, lock string, holds []hold) {
 		}
 		ops = append(ops, op)
 	}
+	var refusedAt []facts.Interval
 	for _, a := range refusals {
 		add(a, sweep.Busy)
+		refusedAt = append(refusedAt, facts.Interval{From: a.Invoked, To: a.Done})
 	}
+	refusedAt = facts.Joined(refusedAt)
 	for _, a := range f.Acquisitions {
-		if a.Lock == lock && a.Outcome == history.Info && !meets(aftermath, facts.Interval{From: a.Invoked, To: a.Invoked}) {
+		if a.Lock != lock || a.Outcome != history.Info {
+			continue
+		}
+		// The trace has shown the end of what a fault has left, unless a request is still under way.
+		mayHold := facts.Interval{From: a.Invoked, To: facts.After(a.Done, (facts.LongestWay+1)*f.History.Header.TTL)}
+		if !meets(aftermath, facts.Interval{From: a.Invoked, To: a.Done}) || meets(refusedAt, mayHold) {
 			add(a, sweep.Unknown)
 		}
 	}

@@ -85,19 +85,34 @@ func (c *continuityChecker) byTrace(a *facts.Acquisition) {
 	}
 }
 
-// keptWhereAsked reports whether a confirmation came from a node that has had the token without
-// interruption. A primary that has been replaced confirms a lease that the new one lacks, and the
-// lock cannot know that.
+// keptWhereAsked reports whether a confirmation came from a quorum of nodes on which the lock could not see the lapse.
 func (f evidence) keptWhereAsked(a *facts.Acquisition, x confirmed) bool {
-	return f.Quorum() == 1 && slices.ContainsFunc(f.Keys.Of(a.Client, a.DoneIndex, x.index+1), func(s *facts.Touch) bool {
-		if s.T < x.since || s.Key != a.Key {
+	nodes := map[string]bool{}
+	_, asked := facts.SplitAt(f.Keys.Of(a.Client, a.DoneIndex, x.index+1), x.since)
+	for _, s := range asked {
+		if s.Key == a.Key && f.findsOriginal(a, s) {
+			nodes[s.Node] = true
+		}
+	}
+	return len(nodes) >= f.Quorum()
+}
+
+// findsOriginal reports whether a command found a holder's token, and no client has written it anew on that node since
+// the grant. The lock then cannot know of a lapse: a primary that has been replaced confirms a lease that the new one
+// lacks, and a promoted replica or a restarted node confirms a lease that had ended elsewhere.
+func (f evidence) findsOriginal(a *facts.Acquisition, s *facts.Touch) bool {
+	upTo, _ := facts.Split(f.Keys.ByPlace[s.Place], s.Index+1)
+	for _, step := range slices.Backward(upTo) {
+		switch {
+		case !facts.Carries(step.Owner, a.Alias):
+			return false
+		case step.Index < a.DoneIndex || step.Client == "":
+			return true
+		case !facts.Carries(step.Before, a.Alias):
 			return false
 		}
-		upTo, _ := facts.Split(f.Keys.ByPlace[s.Place], s.Index+1)
-		before, since := facts.Split(upTo, a.DoneIndex)
-		return len(before) > 0 && facts.Carries(before[len(before)-1].Owner, a.Alias) &&
-			!slices.ContainsFunc(since, func(s *facts.Touch) bool { return !facts.Carries(s.Owner, a.Alias) })
-	})
+	}
+	return false
 }
 
 // confirmations returns an acquisition's confirmations in history order.

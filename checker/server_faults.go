@@ -76,8 +76,15 @@ func (f evidence) lastSuccess(client string, t int64) int64 {
 }
 
 // isHarmless reports whether a fault cannot have left anything on the servers or kept any client from them: it is
-// negligible, or was over before the first call.
+// negligible, or was over when the clients had hardly begun.
 func (f evidence) isHarmless(x *facts.Fault) bool {
-	isOverAtStart := len(f.Acquisitions) > 0 && x.StopIndex >= 0 && x.StopIndex < f.Acquisitions[0].InvokeIndex
-	return isOverAtStart || f.IsNegligible(x.Cost())
+	if f.IsNegligible(x.Cost()) {
+		return true
+	}
+	if len(f.Acquisitions) == 0 || x.StopIndex < 0 {
+		return false
+	}
+	first := f.Acquisitions[0]
+	isBeforeCommands := len(f.Keys.Touches) > 0 && x.StopIndex < f.Keys.Touches[0].Index
+	return x.StopIndex < first.InvokeIndex || isBeforeCommands && f.IsNegligible(x.Stop-first.Invoked)
 }

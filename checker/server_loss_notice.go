@@ -74,11 +74,49 @@ func (f evidence) lossOf(a *facts.Acquisition, grants []*facts.Acquisition) (at 
 		return f.takenOver(a, grants)
 	}
 	for _, l := range a.Lapses {
-		if l.To-l.From > f.Slack() {
+		if l.To-l.From > f.Slack() && !f.wasUndoneUnseen(a, l) {
 			return l.From, l.Index, true
 		}
 	}
 	return 0, 0, false
+}
+
+// wasUndoneUnseen reports whether the servers brought a token back before its holder had to know of the loss, and
+// before any of the holder's commands missed it:
+//
+//	0    c1 is granted the lock on n1, and n2 has a copy
+//	2    n1 loses its data
+//	2.1  n2 is promoted
+//	3.3  c1's renewal succeeds
+func (f evidence) wasUndoneUnseen(a *facts.Acquisition, l facts.Lapse) bool {
+	if !l.Restored || l.To-l.From-f.Paused(a.Client, l.From, l.To) > f.noticeBound(a, l.From) {
+		return false
+	}
+	sent, _ := facts.SplitAt(f.Keys.Of(a.Client, l.Index, f.WatchEnd(a)), l.To)
+	return !slices.ContainsFunc(sent, func(s *facts.Touch) bool {
+		return s.Key == a.Key && !facts.IsError(s.Reply) && !facts.Carries(s.Before, a.Alias)
+	})
+}
+
+// noticeBound returns the time that a holder has to learn of a loss at a given time.
+func (f evidence) noticeBound(a *facts.Acquisition, at int64) int64 {
+	ttl := int64(f.History.Header.TTL)
+	if f.keptAway(a.Client, a.LeaseStart, at+ttl/2) {
+		return ttl
+	}
+	return ttl / 2
+}
+
+// lastMisled returns when a node that still had the token last renewed a lease that was lost at a given time, or that
+// time. The holder of a lock on a replaced primary has nothing to notice until then.
+func (f evidence) lastMisled(a *facts.Acquisition, at int64) int64 {
+	_, sent := facts.SplitAt(f.Keys.Of(a.Client, a.DoneIndex, f.WatchEnd(a)), at)
+	for _, s := range slices.Backward(sent) {
+		if f.OneCounts() && s.Key == a.Key && s.Wrote() && f.findsOriginal(a, s) {
+			return s.T
+		}
+	}
+	return at
 }
 
 // takenOver returns when another client was granted the lock during a holder's belief. Without a
@@ -112,14 +150,11 @@ func (f evidence) takenOver(a *facts.Acquisition, grants []*facts.Acquisition) (
 }
 
 func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, bool) {
-	ttl := int64(f.History.Header.TTL)
-	bound := ttl / 2
-	if f.keptAway(a.Client, a.LeaseStart, at+bound) {
-		bound = ttl
-	}
-	kind, seen, since := NoNotice, -1, at
+	known := f.lastMisled(a, at)
+	bound := f.noticeBound(a, known)
+	kind, seen, since := NoNotice, -1, known
 	for _, i := range a.Looks {
-		if t := f.History.Events[i].T; t-f.Paused(a.Client, at, t) > at+bound+f.Slack() {
+		if t := f.History.Events[i].T; t-f.Paused(a.Client, known, t) > known+bound+f.Slack() {
 			seen = i
 			break
 		}
@@ -127,8 +162,8 @@ func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, b
 	if seen < 0 && a.Noticed >= 0 {
 		// It may have been inside a call up to the event before the notice.
 		t := f.History.Events[a.Noticed].T
-		if t-f.Paused(a.Client, at, t) > max(at, a.Quiet)+bound+f.Slack() {
-			kind, seen, since = LateNotice, a.Noticed, max(at, a.Quiet)
+		if t-f.Paused(a.Client, known, t) > max(known, a.Quiet)+bound+f.Slack() {
+			kind, seen, since = LateNotice, a.Noticed, max(known, a.Quiet)
 		}
 	}
 	if seen < 0 {
@@ -145,7 +180,7 @@ func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, b
 	}
 	return Found{Kind: kind, Ops: ops, Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: cause, RoleAnswer: seen},
 		suspects: f.Active(a.LeaseStart, t),
-		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: at, To: t}, by: t - f.Paused(a.Client, at, t) - since - bound - f.Slack()}},
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: at, To: t}, by: t - f.Paused(a.Client, known, t) - since - bound - f.Slack()}},
 		Summary: fmt.Sprintf("%s lost %s at %s and %s at %s, %s later (bound %s).",
 			a.Client, f.TheLock(a.Lock), f.At(at), what, f.At(t), f.Long(t-at), f.At(bound))}, true
 }

@@ -204,6 +204,9 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 		}
 		n.after(last, k.Noise)
 		n.inherit(last)
+		if s.Client != "" && f.promotedWithout(last, i) {
+			n.Before, n.Moved = "", 0
+		}
 		if f.Slack() > 0 && f.Restarted(s.Node, last.T, t) {
 			n.Sure, n.Before, n.Moved = false, s.Owner, 0
 		}
@@ -222,6 +225,27 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 	if strings.Contains(s.Owner, ",") || counted {
 		k.several[p] = true
 	}
+}
+
+// promotedWithout reports whether a node became the primary between a key's last step and an event, without reporting
+// the key. It did not have the key then, whatever it had when it last was the primary:
+//
+//	0  c1's SET runs on n1; n2 is promoted, and n1 becomes its replica
+//	1  c1 releases on n2; the trace does not show that n1 deletes the key too
+//	2  n1 is promoted again, and reports no key
+//	3  c2's SET runs on n1, and overwrites nothing
+func (f *Facts) promotedWithout(last *Touch, index int) bool {
+	all := f.failovers
+	for _, x := range all[sort.Search(len(all), func(i int) bool { return all[i].StartIndex > last.Index }):] {
+		if x.StartIndex > index {
+			break
+		}
+		// The fault is recorded after the node's report, and a real node may serve clients in between.
+		if x.On[1] == last.Node && last.T < x.Start-f.Slack() {
+			return true
+		}
+	}
+	return false
 }
 
 // after sets Before and Moved from the previous event on the same place. Redis stores an expiry

@@ -18,6 +18,8 @@ type Lapse struct {
 	Cause string
 	// By is the client whose command caused it, if one did.
 	By string
+	// Restored is true if the servers ended it by themselves, as by promoting a replica that still had the token.
+	Restored bool
 }
 
 // Causes of a lapse.
@@ -322,7 +324,7 @@ func (c *lapseTracker) recount(token string, index int, t int64, cause, by strin
 		open := n > 0 && a.Lapses[n-1].To == Never
 		switch whole := c.carrying(a) >= c.quorum; {
 		case whole && open:
-			a.Lapses[n-1].To = t
+			a.Lapses[n-1].To, a.Lapses[n-1].Restored = t, by == ""
 		case !whole && !open:
 			l := Lapse{Interval: Interval{From: t, To: Never}, Index: index, Cause: cause, By: by}
 			// Permits do not expire on the server: the next acquire removes stale ones.
