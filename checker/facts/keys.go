@@ -27,7 +27,7 @@ type Touch struct {
 	// before the event.
 	Written int64
 	// Sure is false if the trace may have missed something before the event, as around the
-	// restart of a real server. The event is then treated as having changed nothing.
+	// restart of a real server, or on a replica. The event is then treated as having changed nothing.
 	Sure bool
 	// Moved is how far the event moved the key's expiry, in milliseconds on the node's clock.
 	// It is 0 if the event created or removed the key.
@@ -136,6 +136,8 @@ type placeInfo struct {
 	ends  bool
 	there bool
 	steps []*Touch
+	// asked is the time of the latest client command among the steps.
+	asked int64
 }
 
 // placeInfos returns the summary of each server event's place, in event order, and the same
@@ -204,9 +206,7 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 		}
 		n.after(last, k.Noise)
 		n.inherit(last)
-		if s.Client != "" && f.promotedWithout(last, i) {
-			n.Before, n.Moved = "", 0
-		}
+		f.discountUnseen(&n, on)
 		if f.Slack() > 0 && f.Restarted(s.Node, last.T, t) {
 			n.Sure, n.Before, n.Moved = false, s.Owner, 0
 		}
@@ -217,6 +217,7 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 	at := &k.Touches[len(k.Touches)-1]
 	on.steps = append(on.steps, at)
 	if s.Client != "" {
+		on.asked = t
 		k.ByClient[s.Client] = append(k.ByClient[s.Client], at)
 	} else if !slices.Contains(pseudo, s.Cmd) {
 		k.anonymous++
@@ -225,27 +226,6 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 	if strings.Contains(s.Owner, ",") || counted {
 		k.several[p] = true
 	}
-}
-
-// promotedWithout reports whether a node became the primary between a key's last step and an event, without reporting
-// the key. It did not have the key then, whatever it had when it last was the primary:
-//
-//	0  c1's SET runs on n1; n2 is promoted, and n1 becomes its replica
-//	1  c1 releases on n2; the trace does not show that n1 deletes the key too
-//	2  n1 is promoted again, and reports no key
-//	3  c2's SET runs on n1, and overwrites nothing
-func (f *Facts) promotedWithout(last *Touch, index int) bool {
-	all := f.failovers
-	for _, x := range all[sort.Search(len(all), func(i int) bool { return all[i].StartIndex > last.Index }):] {
-		if x.StartIndex > index {
-			break
-		}
-		// The fault is recorded after the node's report, and a real node may serve clients in between.
-		if x.On[1] == last.Node && last.T < x.Start-f.Slack() {
-			return true
-		}
-	}
-	return false
 }
 
 // after sets Before and Moved from the previous event on the same place. Redis stores an expiry
@@ -297,7 +277,7 @@ func (s *Touch) inherit(last *Touch) {
 	case !last.Sure:
 		s.Maker = "" // the trace missed its creation
 	case last.Made():
-		if s.Maker = last.Client; s.Maker == "" {
+		if s.Maker = last.Client; s.Maker == "" || !last.Writes() {
 			s.Maker = OwnerOf(last.Owner)
 		}
 	}

@@ -1,0 +1,71 @@
+package facts
+
+import (
+	"slices"
+	"sort"
+	"strings"
+)
+
+// The trace shows a key after each command, so a command seems to have made every change since the previous event.
+// This file finds the changes that the servers have made by themselves, without an event.
+
+// discountUnseen corrects what a client's command seems to have done to a key that may have changed unseen. Only a
+// fresh lease under the client's own token is certainly its work.
+func (f *Facts) discountUnseen(s *Touch, on *placeInfo) {
+	if s.Client == "" || !s.Change() {
+		return
+	}
+	if f.promotedWithout(on.steps[len(on.steps)-1], s.Index) {
+		s.Before, s.Moved = "", 0
+		return
+	}
+	if !f.isDemoted(s.Node, s.Index) && !f.rolledBack(s.Node, on.asked, s.T) {
+		return
+	}
+	ttl := f.History.Header.TTL.Milliseconds()
+	isOwnLease := OwnerOf(s.Owner) == s.Client && s.Writes() && max(s.PTTL-ttl, ttl-s.PTTL) <= f.expiryNoise()
+	switch {
+	case !isOwnLease:
+		s.Sure, s.Before, s.Moved = false, s.Owner, 0
+	case s.Before != s.Owner:
+		s.Before = ""
+	}
+}
+
+// failoversFrom returns the position of the first failover after an event.
+func (f *Facts) failoversFrom(index int) int {
+	return sort.Search(len(f.failovers), func(i int) bool { return f.failovers[i].StartIndex > index })
+}
+
+// promotedWithout reports whether a node became the primary between a key's last step and an event, without reporting
+// the key. It did not have the key then, whatever it had when it last was the primary:
+//
+//	0  c1's SET runs on n1; n2 is promoted, and n1 becomes its replica
+//	1  c1 releases on n2; the trace does not show that n1 deletes the key too
+//	2  n1 is promoted again, and reports no key
+//	3  c2's SET runs on n1, and overwrites nothing
+func (f *Facts) promotedWithout(last *Touch, index int) bool {
+	return slices.ContainsFunc(f.failovers[f.failoversFrom(last.Index):f.failoversFrom(index)], func(x Fault) bool {
+		// The fault is recorded after the node's report, and a real node may serve clients in between.
+		return x.On[1] == last.Node && last.T < x.Start-f.Slack()
+	})
+}
+
+// isDemoted reports whether a former primary may have become a replica by an event. It then follows the new primary,
+// and still answers a client whose script only reads.
+func (f *Facts) isDemoted(node string, index int) bool {
+	for _, x := range slices.Backward(f.failovers[:f.failoversFrom(index)]) {
+		if slices.Contains(x.On, node) {
+			return x.On[0] == node && x.StopIndex >= 0 && x.StopIndex < index
+		}
+	}
+	return false
+}
+
+// rolledBack reports whether a node restarted with old data in [from, to]. A key may then have an earlier owner or an
+// earlier expiry again.
+func (f *Facts) rolledBack(node string, from, to int64) bool {
+	return f.Struck(from, to, func(x *Fault) bool {
+		return x.Fault == "kill" && slices.Contains(x.On, node) && strings.Contains(x.What, "fsync")
+	})
+}
