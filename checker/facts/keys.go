@@ -247,6 +247,7 @@ func (s *Touch) after(last *Touch, noise int64) {
 	case s.Owner != last.Owner || s.PTTL == -2:
 	case s.PTTL == -1:
 		s.Moved = Never
+	case last.PTTL == 0 && now+s.PTTL < was: // a replica had kept the key beyond its expiry, and its clock went back
 	case now+s.PTTL-was > noise || was-(now+s.PTTL) > noise:
 		s.Moved = now + s.PTTL - was
 	}

@@ -3,6 +3,7 @@ package simulator
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
@@ -28,7 +29,7 @@ func undeclaredMinHold(h *history.History) string {
 			continue
 		}
 		at := lastCommandOf(h.Events[:i], e.Op)
-		if at < 0 || !shortensExpiry(h.Events[:at], h.Events[at], margin) {
+		if at < 0 || renewsInFull(h.Events[at].Server, h.Header.TTL) || !shortensExpiry(h.Events[:at], h.Events[at], margin) {
 			continue
 		}
 		grant := slices.IndexFunc(h.Events, func(g history.Event) bool {
@@ -58,41 +59,33 @@ func lastCommandOf(events []history.Event, release *history.Op) int {
 	return -1
 }
 
-// shortensExpiry reports whether a command keeps its key for more than margin, with the same owner, and brings the
-// expiry that was last set forward by more than margin. That must be true on the node's clock and in real time. If
-// the node's clock has jumped, only one of them shows it:
+// renewsInFull reports whether a command leaves a whole TTL, as the release of a counted hold does. That is never the
+// rest of a minimum hold time, although it shortens an expiry that a node's clock has postponed:
 //
 //	0  HINCRBY, PEXPIRE 10000    the key lasts until 10
 //	1  the clock jumps back      the key lasts until 20
-//	2  HINCRBY, PEXPIRE 10000    an inner release: the key lasts until 12
+//	2  HINCRBY, PEXPIRE 10000    the key lasts until 12
+func renewsInFull(s *history.Server, ttl time.Duration) bool {
+	const rounding = 2 * time.Millisecond
+	return (time.Duration(s.PTTL)*time.Millisecond - ttl).Abs() <= rounding
+}
+
+// shortensExpiry reports whether a command keeps its key for more than margin, with the same owner,
+// and brings its expiry forward by more than margin.
 func shortensExpiry(before []history.Event, command history.Event, margin time.Duration) bool {
 	s := command.Server
-	if s.Owner == "" || time.Duration(s.PTTL)*time.Millisecond <= margin {
+	isOwnKey := strings.HasPrefix(s.Owner, s.Client+"#")
+	if !isOwnKey || time.Duration(s.PTTL)*time.Millisecond <= margin {
 		return false
 	}
-	set, ok := lastExpirySet(before, s)
-	return ok && nodeExpiry(set.Server)-nodeExpiry(s) > margin && expiry(set)-expiry(command) > margin
-}
-
-// lastExpirySet returns the event since which the key of s has had its owner and its previous expiry.
-func lastExpirySet(before []history.Event, s *history.Server) (set history.Event, ok bool) {
-	const rounding = 2 * time.Millisecond
 	for _, e := range slices.Backward(before) {
-		p := e.Server
-		if p == nil || p.Node != s.Node || p.Key != s.Key {
-			continue
+		if p := e.Server; p != nil && p.Node == s.Node && p.Key == s.Key {
+			// On the node's own clock, so that a jump of it does not look like a new expiry.
+			earlier := time.Duration(p.Clock-s.Clock) + time.Duration(p.PTTL-s.PTTL)*time.Millisecond
+			return p.Owner == s.Owner && earlier > margin
 		}
-		if p.Owner != s.Owner || ok && (nodeExpiry(p)-nodeExpiry(set.Server)).Abs() > rounding {
-			break
-		}
-		set, ok = e, true
 	}
-	return set, ok
-}
-
-// nodeExpiry returns the time on the node's clock at which the key of a server event expires.
-func nodeExpiry(s *history.Server) time.Duration {
-	return time.Duration(s.Clock) + time.Duration(s.PTTL)*time.Millisecond
+	return false
 }
 
 // expiry returns the time of the run at which the key of a server event expires.
