@@ -42,12 +42,16 @@ func (g *gatherer) alias(a *Acquisition, trace []int) (alias, key string) {
 		if OwnerOf(owner) == a.Client {
 			token := f.token(owner)
 			keys[token] = s.Key
+			node := s.Node
+			if f.OneCounts() { // a new attempt on a new primary replaces the attempt on the old one
+				node = ""
+			}
 			claim := g.claim(a, token)
-			if claim == 1 && claims[s.Node] == 1 && g.grantedFirst(a, last[s.Node], token) {
+			if claim == 1 && claims[node] == 1 && g.grantedFirst(a, last[node], token) {
 				continue
 			}
-			if claim >= claims[s.Node] || claim > 0 && g.supersedes(a, token, last[s.Node]) {
-				last[s.Node], claims[s.Node] = token, claim
+			if claim >= claims[node] || claim > 0 && g.supersedes(a, token, last[node]) {
+				last[node], claims[node] = token, claim
 			}
 		}
 	}
