@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
@@ -52,8 +53,9 @@ func fencing(f evidence) Result {
 		return r
 	}
 	for _, lock := range f.Locks {
-		found = append(found, f.repeated(fenced[lock])...)
-		found = append(found, f.backwards(fenced[lock])...)
+		drops := dropsOf(fenced[lock])
+		found = append(found, f.repeated(fenced[lock], drops)...)
+		found = append(found, f.backwards(fenced[lock], drops)...)
 	}
 	if h.Resource == "guarded" {
 		found = append(found, f.guard()...)
@@ -93,6 +95,34 @@ func (f evidence) unfenced() Result {
 	return r
 }
 
+// drop is a pair of consecutive grants whose fencing token did not increase.
+type drop struct{ from, to *facts.Acquisition }
+
+// dropsOf returns the drops among the grants of one lock, in time order.
+func dropsOf(acqs []*facts.Acquisition) (drops []drop) {
+	byGrant := func(a, b *facts.Acquisition) int { return cmp.Compare(a.DoneIndex, b.DoneIndex) }
+	acqs = slices.SortedFunc(slices.Values(acqs), byGrant)
+	for i := 1; i < len(acqs); i++ {
+		if *acqs[i].Fence <= *acqs[i-1].Fence {
+			drops = append(drops, drop{from: acqs[i-1], to: acqs[i]})
+		}
+	}
+	return drops
+}
+
+// farApart is the number of TTLs between two grants from which the faults between them are too many to be suspects.
+const farApart = 30
+
+// blameTokens returns the faults that may have given a newer grant a token that is not greater than an older one's.
+// For grants that are far apart, they are the faults at the latest drop.
+func (f evidence) blameTokens(older, newer *facts.Acquisition, drops []drop) []*facts.Fault {
+	n := sort.Search(len(drops), func(i int) bool { return drops[i].to.DoneIndex > newer.DoneIndex })
+	if n > 0 && (newer.Done-older.Done)/farApart > int64(f.History.Header.TTL) {
+		older, newer = drops[n-1].from, drops[n-1].to
+	}
+	return f.BlameSince(newer.Done, older)
+}
+
 // repeated finds fencing tokens that two acquisitions share. Holds that may overlap can share a
 // token: re-entries of one thread, or concurrent readers; see [facts.Facts.Together]. They need not
 // all overlap the first, as long as the chain has no gap:
@@ -100,7 +130,7 @@ func (f evidence) unfenced() Result {
 //	0    c1 reads with token 7        until 5
 //	3    c2 reads with token 7        until 9
 //	7    c3 reads with token 7        c2 was still there
-func (f evidence) repeated(acqs []*facts.Acquisition) []Found {
+func (f evidence) repeated(acqs []*facts.Acquisition, drops []drop) []Found {
 	type row struct {
 		first *facts.Acquisition
 		to    int64 // the last moment at which it may be held
@@ -123,7 +153,7 @@ func (f evidence) repeated(acqs []*facts.Acquisition) []Found {
 		}
 		one, two := facts.Names(b, a)
 		found = append(found, Found{Kind: FenceRepeated, Ops: []int{b.DoneIndex, a.DoneIndex}, Roles: Roles{RoleHolder: b.DoneIndex, RoleRival: a.DoneIndex},
-			suspects: f.BlameSince(a.Done, b),
+			suspects: f.blameTokens(b, a, drops),
 			Summary: fmt.Sprintf("%s was given fencing token %d at %s and %s the same one at %s: the resource cannot tell them apart.",
 				one, *b.Fence, f.At(b.Done), two, f.At(a.Done))})
 	}
@@ -140,7 +170,7 @@ func (f evidence) repeated(acqs []*facts.Acquisition) []Found {
 //
 // Acquires are visited in invoke order and their predecessors in completion order, so one
 // running maximum is enough.
-func (f evidence) backwards(acqs []*facts.Acquisition) []Found {
+func (f evidence) backwards(acqs []*facts.Acquisition, drops []drop) []Found {
 	byInvoke, byDone := slices.Clone(acqs), slices.Clone(acqs)
 	slices.SortStableFunc(byInvoke, func(a, b *facts.Acquisition) int { return cmp.Compare(a.Invoked, b.Invoked) })
 	slices.SortStableFunc(byDone, func(a, b *facts.Acquisition) int { return cmp.Compare(a.Done, b.Done) })
@@ -159,7 +189,7 @@ func (f evidence) backwards(acqs []*facts.Acquisition) []Found {
 		}
 		one, two := facts.Names(newest, a)
 		found = append(found, Found{Kind: FenceNotMonotonic, Ops: []int{newest.DoneIndex, a.DoneIndex}, Roles: Roles{RoleHolder: newest.DoneIndex, RoleRival: a.DoneIndex},
-			suspects: f.BlameSince(a.Done, newest),
+			suspects: f.blameTokens(newest, a, drops),
 			Summary: fmt.Sprintf("%s was given fencing token %d at %s, after %s had been given %d at %s: tokens went backwards.",
 				two, *a.Fence, f.At(a.Done), one, *newest.Fence, f.At(newest.Done))})
 	}

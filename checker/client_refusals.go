@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"sync"
 	"time"
 
@@ -80,7 +81,7 @@ func (f evidence) aftermath(lock string) []facts.Interval {
 	var all []facts.Interval
 	for i := range f.Faults {
 		x := &f.Faults[i]
-		if f.isHarmless(x) {
+		if f.isHarmless(x) || f.pausesIdleClient(x) {
 			continue
 		}
 		end := int64(facts.Never)
@@ -93,6 +94,18 @@ func (f evidence) aftermath(lock string) []facts.Interval {
 		all = append(all, facts.Interval{From: x.Start, To: end})
 	}
 	return facts.Joined(all)
+}
+
+// pausesIdleClient reports whether a fault is a pause of a client that was in no call and held nothing.
+func (f evidence) pausesIdleClient(x *facts.Fault) bool {
+	if x.Fault != "pause" || len(x.On) != 1 {
+		return false
+	}
+	all := f.AcquisitionsOf(x.On[0])
+	n := sort.Search(len(all), func(i int) bool { return all[i].Invoked > x.Stop })
+	return !slices.ContainsFunc(all[max(0, n-facts.MostThreads):n], func(a *facts.Acquisition) bool {
+		return f.tenure(a).To+releaseDelay >= x.Start
+	})
 }
 
 // refused finds a refusal during which nobody can have held the lock. Here acquires with unknown

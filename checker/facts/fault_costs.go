@@ -124,7 +124,7 @@ func (f *Facts) IsNegligible(cost int64) bool {
 
 // CostIn returns the total cost of the faults that satisfy match and were active at some time in [from, to].
 func (f *Facts) CostIn(from, to int64, match func(*Fault) bool) int64 {
-	return f.sumCosts(from, to, func(x *Fault) bool { return x.Ends() >= from && match(x) })
+	return f.sumCosts(from, to, func(x *Fault) bool { return x.Ends() >= from && !x.isSpentBy(from) && match(x) })
 }
 
 // Impaired reports whether the faults that satisfy match, and were active in [from, to], are not negligible together.
@@ -140,7 +140,7 @@ func (f *Facts) StillImpaired(from, to int64, match func(*Fault) bool) bool {
 
 func (f *Facts) sumCosts(from, to int64, match func(*Fault) bool) (sum int64) {
 	for x := range f.FaultsNear(from, to) {
-		if x.Start <= to && !x.isSpentBy(from) && match(x) {
+		if x.Start <= to && match(x) {
 			sum = After(sum, time.Duration(x.Cost()))
 		}
 	}
@@ -170,11 +170,25 @@ func (f *Facts) EarliestSend(client, node string, t int64) int64 {
 			if x.Ends() >= sent-cost {
 				sent -= cost
 			}
-		case cost >= LongestWay*int64(ttl) || sent-messagesPerCall*cost-int64(ttl)/RoundGap <= x.Ends():
-			sent = x.Start // a client that has timed out tries again, so the delay may exceed the cost
+		case sent <= After(x.Ends(), x.retryTime(ttl)):
+			sent = x.Start
 		}
 	}
 	return sent
+}
+
+// longestBackoff is how long a client library waits at most before it reconnects after a brief outage.
+const longestBackoff = 3 * time.Second
+
+// retryTime returns how long after a fault a request that has met it may still be executed. It may be in flight on a
+// slow link, or be sent again by TCP or by its client, which back off for as long as the fault has lasted.
+func (x *Fault) retryTime(ttl time.Duration) time.Duration {
+	longest := LongestWay * ttl
+	wait := time.Duration(x.Stop-x.Start) + max(ttl/2, longestBackoff)
+	if x.Fault == "delay" || x.Fault == "strike" {
+		wait += min(time.Duration(x.Cost()), longest)
+	}
+	return min(wait, longest)
 }
 
 // OutlastsBy returns how much longer than its TTL a key or a permit can last because of a fault on a clock, or

@@ -75,6 +75,9 @@ func (x *Fault) Felt(ttl time.Duration) int64 {
 	if x.Fault == "delay" {
 		more = min(more, After(x.Cost(), ttl/RoundGap))
 	}
+	if x.spent > 0 {
+		return min(x.spent, After(end, time.Duration(more)))
+	}
 	return After(end, time.Duration(more))
 }
 

@@ -3,7 +3,6 @@ package simulator
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
@@ -74,8 +73,7 @@ func renewsInFull(s *history.Server, ttl time.Duration) bool {
 // and brings its expiry forward by more than margin.
 func shortensExpiry(before []history.Event, command history.Event, margin time.Duration) bool {
 	s := command.Server
-	isOwnKey := strings.HasPrefix(s.Owner, s.Client+"#")
-	if !isOwnKey || time.Duration(s.PTTL)*time.Millisecond <= margin {
+	if s.Owner == "" || time.Duration(s.PTTL)*time.Millisecond <= margin {
 		return false
 	}
 	for _, e := range slices.Backward(before) {
