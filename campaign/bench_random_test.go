@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/store"
@@ -34,7 +35,7 @@ func BenchmarkRandomFaults(b *testing.B) {
 }
 
 func playRandom(b *testing.B, job store.Job) *history.History {
-	run, h := Kit().Play(context.Background(), job, Keep{})
+	run, h := Kit().Play(context.Background(), job, runs.Keep{})
 	if run.Error != "" || h == nil {
 		b.Fatalf("the run has failed: %s", run.Error)
 	}
