@@ -197,7 +197,8 @@ func (w *waitsFor) lasts(cycle []edge, when facts.Interval) bool {
 //	1    c1 stops waiting for the reply, and its acquire fails
 func (w *waitsFor) waitsForServer(b *blocked) bool {
 	client := b.first.Client
-	return !b.last.Held() && w.facts.keptAway(client, b.From, b.To) || w.facts.Impaired(b.From, b.To, func(x *facts.Fault) bool {
+	wasKeptAway := !b.last.Held() && w.facts.keptAway(client, b.From, b.To)
+	return wasKeptAway || w.facts.Impaired(b.From, b.To, func(x *facts.Fault) bool {
 		return (x.Fault == "strike" || x.Fault == "lose-reply") && slices.ContainsFunc(x.On, func(on string) bool {
 			return slices.Contains(strings.Split(on, "->"), client)
 		})

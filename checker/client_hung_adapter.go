@@ -13,7 +13,8 @@ import (
 // lock, so the wait proves nothing about it. The result is "" if there is no such adapter.
 func (f evidence) hungAdapter() string {
 	h := f.History
-	if f.Untraced() != "" || !slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Op != nil && e.Op.Running }) {
+	isRunning := func(e history.Event) bool { return e.Op != nil && e.Op.Running }
+	if f.Untraced() != "" || !slices.ContainsFunc(h.Events, isRunning) {
 		return ""
 	}
 	type client struct {

@@ -84,7 +84,9 @@ func (f evidence) wasDenied(wait []span, gaps []facts.Interval) bool {
 		events := f.History.Events
 		events = events[sort.Search(len(events), func(i int) bool { return events[i].T > in.From+margin }):]
 		events = events[:sort.Search(len(events), func(i int) bool { return events[i].T >= in.To-margin })]
-		return slices.ContainsFunc(events, func(e history.Event) bool { return e.Server != nil && e.Server.Client == first.a.Client })
+		return slices.ContainsFunc(events, func(e history.Event) bool {
+			return e.Server != nil && e.Server.Client == first.a.Client
+		})
 	}
 	refused := 0
 	for _, gap := range gaps {

@@ -99,7 +99,9 @@ func (f evidence) prolongedUntil(lock string, start int64) (until int64) {
 			continue
 		}
 		s := later[0]
-		if expiry := facts.After(s.T, facts.Millis(s.PTTL)); s.Owner != "" && !s.Wrote() && expiry > facts.After(s.Written, ttl) {
+		expiry := facts.After(s.T, facts.Millis(s.PTTL))
+		isLeftOver := s.Owner != "" && !s.Wrote()
+		if isLeftOver && expiry > facts.After(s.Written, ttl) {
 			until = max(until, min(expiry, limit))
 		}
 	}

@@ -56,5 +56,7 @@ func (f evidence) heldTooShort(lock string) []Found {
 // clockError returns by how much faults can have put a client's clock off in [from, to]. A lock may measure its hold
 // by that clock.
 func (f evidence) clockError(client string, from, to int64) int64 {
-	return f.CostIn(from, to, func(x *facts.Fault) bool { return x.Fault == "client-clock" && slices.Contains(x.On, client) })
+	return f.CostIn(from, to, func(x *facts.Fault) bool {
+		return x.Fault == "client-clock" && slices.Contains(x.On, client)
+	})
 }

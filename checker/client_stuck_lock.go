@@ -114,7 +114,7 @@ func (f evidence) affectedNodes(x *facts.Fault, client string) (nodes []string, 
 	return nodes, len(x.On) == 0
 }
 
-// outages returns the intervals in which fewer than a quorum of nodes answered a client. It may omit those outside a gap.
+// outages returns the intervals in which fewer than a quorum of nodes answered a client, at least in a gap.
 func (f evidence) outages(client string, gap facts.Interval) []facts.Interval {
 	var edges []int64
 	for x := range f.FaultsNear(gap.From, gap.To) {

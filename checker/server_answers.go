@@ -215,7 +215,8 @@ func (f evidence) fromEarlierAcquire(a *facts.Acquisition, s *facts.Touch) bool 
 	}
 	all := f.AcquisitionsOf(a.Client)
 	n := sort.Search(len(all), func(i int) bool { return all[i].InvokeIndex >= a.InvokeIndex })
-	return slices.ContainsFunc(all[max(0, n-facts.MostThreads):n], func(b *facts.Acquisition) bool { return b.Done >= sent })
+	earlier := all[max(0, n-facts.MostThreads):n]
+	return slices.ContainsFunc(earlier, func(b *facts.Acquisition) bool { return b.Done >= sent })
 }
 
 // noButValid finds an acquire that failed as expired although the votes of its last attempt were

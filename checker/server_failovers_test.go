@@ -20,7 +20,8 @@ func failedOver(at float64, old, promoted string) []history.Event {
 
 // A node that is promoted later could not have renewed the lease.
 func TestLaterFailoverAccusesNobody(t *testing.T) {
-	ranOut := join(taken(1, "c1", 1, "c1#1"), note(10.85, "c1", history.Lost, 1), gone(10.95, "n1", "", history.Expired),
+	ranOut := join(taken(1, "c1", 1, "c1#1"), note(10.85, "c1", history.Lost, 1),
+		gone(10.95, "n1", "", history.Expired),
 		failedOver(50, "n1", "n2"), invoke(51, "c1", history.Acquire, 2), server(51.05, "n2", "c1", "SET", "c1#2", 10),
 		ok(51.1, "c1", history.Acquire, 2))
 	cut := struck(2, 15, "cut", "", "c1->n1")
@@ -33,7 +34,8 @@ func TestEarlierFailoverIsNoExcuse(t *testing.T) {
 	h := withReplica(taken(1, "c1", 1, "c1#1"), given(2, "c1", 1), hit(3, 1, history.Start, "failover", "n1", "n2"),
 		invoke(9, "c1", history.Acquire, 2), server(9.05, "n2", "c1", "SET", "c2#1", 1),
 		fail(9.1, "c1", history.Acquire, 2),
-		invoke(20, "c1", history.Acquire, 3), server(20.05, "n2", "c1", "SET", "c1#2", 10), ok(20.1, "c1", history.Acquire, 3),
+		invoke(20, "c1", history.Acquire, 3), server(20.05, "n2", "c1", "SET", "c1#2", 10),
+		ok(20.1, "c1", history.Acquire, 3),
 		gone(21, "n2", "", history.Lostkeys), note(28, "c1", history.Worked, 3))
 	wantKind(t, "connected", checks.LossNotice, able(h, "lost"), NoNotice)
 	wantKind(t, "cut off", checks.LossNotice, plus(h, struck(22, 24, "cut", "", "c1->n2")), "")
@@ -46,7 +48,8 @@ func TestUnseenChangesAreNobodys(t *testing.T) {
 		gone(3, "n2", "c1", "EVALSHA"))
 	overwrites := server(5, "n1", "c2", "SET", "c2#1", 10)
 	wantKind(t, "on the only primary", checks.Ownership, withReplica(held, overwrites), ForeignOverwrite)
-	wantKind(t, "promoted again, without the key", checks.Ownership, withReplica(moved, failedOver(4, "n2", "n1"), overwrites), "")
+	wantKind(t, "promoted again, without the key", checks.Ownership,
+		withReplica(moved, failedOver(4, "n2", "n1"), overwrites), "")
 	keptKey := server(4, "n1", "", history.Promoted, "c1#1", 6.95)
 	wantKind(t, "promoted again, with the key", checks.Ownership,
 		withReplica(moved, keptKey, failedOver(4, "n2", "n1"), overwrites), ForeignOverwrite)
@@ -55,8 +58,10 @@ func TestUnseenChangesAreNobodys(t *testing.T) {
 	renewed := join(held, server(4, "n1", "c1", "EVALSHA", "c1#1", 10))
 	refused := server(6, "n1", "c2", "SET", "c1#1", 4.95)
 	restart := func(what string) []history.Event { return struck(4.1, 5, "kill", "n1 killed, restarts "+what, "n1") }
-	wantKind(t, "restarted with its data", checks.Ownership, withReplica(renewed, restart("with its data"), refused), ForeignExtend)
-	wantKind(t, "restarted with old data", checks.Ownership, withReplica(renewed, restart("as of its last fsync"), refused), "")
+	wantKind(t, "restarted with its data", checks.Ownership, withReplica(renewed, restart("with its data"), refused),
+		ForeignExtend)
+	wantKind(t, "restarted with old data", checks.Ownership,
+		withReplica(renewed, restart("as of its last fsync"), refused), "")
 
 	overdue := join(held, server(12, "n2", "", history.Promoted, "c1#1", 0), failedOver(12, "n1", "n2"))
 	revived := clocked(server(12.1, "n2", "c2", "SET", "c1#1", 7.85), 3.1)
@@ -68,14 +73,16 @@ func TestLapseThatTheServersHide(t *testing.T) {
 	lost := join(taken(1, "c1", 1, "c1#1"), gone(2, "n1", "", history.Lostkeys))
 	works := join(server(4, "n2", "c1", "EVALSHA", "c1#1", 10), server(7, "n2", "c1", "EVALSHA", "c1#1", 10),
 		note(14, "c1", history.Worked, 1))
-	copied := able(withReplica(lost, server(3, "n2", "", history.Promoted, "c1#1", 7.95), failedOver(3, "n1", "n2"), works), "lost")
+	copied := able(withReplica(lost, server(3, "n2", "", history.Promoted, "c1#1", 7.95), failedOver(3, "n1", "n2"),
+		works), "lost")
 	wantKind(t, "the replica had a copy", checks.Continuity, copied, "")
 	wantKind(t, "the replica had a copy", checks.LossNotice, copied, "")
 	anew := able(withReplica(lost, failedOver(3, "n1", "n2"), works), "lost")
 	wantKind(t, "the renewal set the key anew", checks.Continuity, anew, Gap)
 	wantKind(t, "the renewal set the key anew", checks.LossNotice, anew, NoNotice)
 
-	replaced := join(taken(1, "c1", 1, "c1#1"), hit(2, 1, history.Start, "failover", "n1", "n2"), note(14, "c1", history.Worked, 1))
+	replaced := join(taken(1, "c1", 1, "c1#1"), hit(2, 1, history.Start, "failover", "n1", "n2"),
+		note(14, "c1", history.Worked, 1))
 	renewals := join(server(4, "n1", "c1", "EVALSHA", "c1#1", 10), server(11, "n1", "c1", "EVALSHA", "c1#1", 10))
 	wantKind(t, "the old primary renews", checks.LossNotice, able(withReplica(replaced, renewals), "lost"), "")
 	wantKind(t, "nobody renews", checks.LossNotice, able(withReplica(replaced), "lost"), NoNotice)
@@ -83,7 +90,8 @@ func TestLapseThatTheServersHide(t *testing.T) {
 
 // Of two attempts in one acquire, the one on the new primary was granted.
 func TestTokenAfterAFailover(t *testing.T) {
-	h := withReplica(invoke(1, "c1", history.Acquire, 1), server(1.05, "n1", "c1", "SET", "c1#9", 10), failedOver(1.06, "n1", "n2"),
+	h := withReplica(invoke(1, "c1", history.Acquire, 1), server(1.05, "n1", "c1", "SET", "c1#9", 10),
+		failedOver(1.06, "n1", "n2"),
 		server(3, "n2", "c1", "SET", "c1#10", 10), ok(3.1, "c1", history.Acquire, 1), note(4, "c1", history.Worked, 1))
 	if got := Gather(h).Acquisitions[0].Alias; got != "c1#10" {
 		t.Errorf("the grant's token is %s, want c1#10", got)

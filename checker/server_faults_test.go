@@ -102,12 +102,14 @@ func excusableOnServers() []excusable {
 	}, {
 		checks.Answers, NoButQuorum, 1.01,
 		insim(three(invoke(1, "c1", acquire, 1), server(1.001, "n1", "c1", "SET", "c1#1", 10),
-			server(1.002, "n2", "c1", "SET", "c1#1", 10), gone(1.05, "n1", "c1", "EVAL"), gone(1.05, "n2", "c1", "EVAL"),
+			server(1.002, "n2", "c1", "SET", "c1#1", 10), gone(1.05, "n1", "c1", "EVAL"),
+			gone(1.05, "n2", "c1", "EVAL"),
 			code(fail(1.1, "c1", acquire, 1), noQuorum))),
 		struck(1, 1.04, "cut", "", "n1->c1"),
 	}, {
 		checks.LossNotice, LateNotice, 5,
-		able(basicHistory(join(held, expired, taken(11.2, "c2", 2, "c2#1"), note(13, "c1", history.Lost, 1))...), "lost"),
+		able(basicHistory(join(held, expired, taken(11.2, "c2", 2, "c2#1"), note(13, "c1", history.Lost, 1))...),
+			"lost"),
 		struck(10, 13, "pause", "", "c1"),
 	}, {
 		checks.LossNotice, FalseNotice, 6,
@@ -182,7 +184,8 @@ func TestAFaultAtAnotherTimeIsNoExcuse(t *testing.T) {
 	wantKind(t, "a lost reply just before", checks.Renewal, stopsAt(3), "")
 	wantKind(t, "a lost reply long before", checks.Renewal, stopsAt(60), Stopped)
 
-	refused := followed(basicHistory(join(taken(1, "c2", 1, "c2#1"), given(2, "c2", 1), invoke(9, "c1", history.Acquire, 2),
+	refused := followed(basicHistory(join(taken(1, "c2", 1, "c2#1"), given(2, "c2", 1),
+		invoke(9, "c1", history.Acquire, 2),
 		gone(9.05, "n1", "c1", "GET"), code(fail(9.1, "c1", history.Acquire, 2), notObtained))...))
 	restarted := plus(refused, struck(3, 4, "kill", "", "n1"))
 	wantKind(t, "a restart that left no key", checks.Linearizability, restarted, RefusedFree)
@@ -196,7 +199,8 @@ func TestAFaultAtAnotherTimeIsNoExcuse(t *testing.T) {
 func TestHungAdapterBesideAFault(t *testing.T) {
 	unanswered := info(5, "c1", history.Acquire, 2)
 	unanswered.Op.Running = true
-	h := basicHistory(join(taken(1, "c2", 1, "c2#1"), given(2, "c2", 1), invoke(3, "c1", history.Acquire, 2), unanswered,
+	h := basicHistory(join(taken(1, "c2", 1, "c2#1"), given(2, "c2", 1), invoke(3, "c1", history.Acquire, 2),
+		unanswered,
 		final(30))...)
 	if why := gathered(plus(h, struck(4, 9, "pause", "", "c2"))).hungAdapter(); why == "" {
 		t.Error("a pause of c2 has hidden that the adapter of c1 hangs")
@@ -218,12 +222,16 @@ func TestKeyProlongedIntoTheFinalPhase(t *testing.T) {
 	h := basicHistory(events...)
 	wantKind(t, "no clock fault", checks.Liveness, h, NoGrant)
 	wantKind(t, "2 TTL", checks.Liveness, plus(h, struck(0, 2, "clock", "n1 clock jumps 2 TTL forward", "n1")), "")
-	wantKind(t, "0.1 TTL", checks.Liveness, plus(h, struck(0, 2, "clock", "n1 clock jumps 0.1 TTL forward", "n1")), NoGrant)
+	wantKind(t, "0.1 TTL", checks.Liveness, plus(h, struck(0, 2, "clock", "n1 clock jumps 0.1 TTL forward", "n1")),
+		NoGrant)
 }
 
 func TestCoverageBesideHarmlessFaults(t *testing.T) {
 	h := with(basicHistory(join(taken(1, "c1", 1, "c1#1"), given(2, "c1", 1), struck(3, 4, "stall", "", "n1"),
-		taken(5, "c1", 2, "c1#2"))...), func(h *history.Header) { h.Coverage.AcquiresBefore, h.Coverage.AcquiresAfter = 1, 1 })
+		taken(5, "c1", 2, "c1#2"))...), func(h *history.Header) {
+		h.Coverage.AcquiresBefore,
+			h.Coverage.AcquiresAfter = 1, 1
+	})
 	for name, fault := range map[string][]history.Event{
 		"a restart before any call": struck(0, 0.1, "kill", "", "n1"),
 		"a clock step of 1 ms":      struck(0, 9, "clock", "n1 clock jumps 1ms forward", "n1"),
@@ -247,7 +255,8 @@ func TestRepeatedTokenNamesTheLatestDrop(t *testing.T) {
 	var events []history.Event
 	for i, token := range []uint64{1, 2, 1} {
 		at := float64(1 + 400*i)
-		events = join(events, invoke(at, "c1", history.Acquire, i+1), fence(ok(at+1, "c1", history.Acquire, i+1), token),
+		events = join(events, invoke(at, "c1", history.Acquire, i+1),
+			fence(ok(at+1, "c1", history.Acquire, i+1), token),
 			over(at+2, "c1", i+1), struck(at+10, at+11, "kill", fmt.Sprint("restart ", i+1), "n1"))
 	}
 	r := resultOf(t, checks.Fencing, able(basicHistory(events...), "fence"))

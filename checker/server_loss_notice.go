@@ -236,7 +236,8 @@ func (f evidence) releasedWithoutNotice(a *facts.Acquisition) bool {
 func (f evidence) releasedInGoodTime(a *facts.Acquisition) bool {
 	ttl := int64(f.History.Header.TTL)
 	raisesDoubt := func(x *facts.Fault) bool {
-		isBriefDelay := strings.HasPrefix(f.History.Events[x.StartIndex].Nemesis.Deed, "delay-") && x.Start >= a.ReleaseDone-ttl/20
+		deed := f.History.Events[x.StartIndex].Nemesis.Deed
+		isBriefDelay := strings.HasPrefix(deed, "delay-") && x.Start >= a.ReleaseDone-ttl/20
 		return !isBriefDelay && f.Concerns(x, a.Client)
 	}
 	isEarly := a.ReleaseOutcome == history.OK && a.ReleaseDone <= a.Invoked+ttl*2/3

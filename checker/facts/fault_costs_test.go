@@ -15,7 +15,8 @@ func withFaults(world string, faults ...Fault) *Facts {
 	for id, x := range faults {
 		start := history.Nemesis{ID: id, Fault: x.Fault, Phase: history.Start, On: x.On, What: x.What}
 		stop := history.Nemesis{ID: id, Fault: x.Fault, Phase: history.Stop}
-		h.Events = append(h.Events, history.Event{T: x.Start, Nemesis: &start}, history.Event{T: x.Stop, Nemesis: &stop})
+		h.Events = append(h.Events, history.Event{T: x.Start, Nemesis: &start},
+			history.Event{T: x.Stop, Nemesis: &stop})
 	}
 	slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(min(max(a.T-b.T, -1), 1)) })
 	return Gather(h)
@@ -31,7 +32,8 @@ func TestCost(t *testing.T) {
 		{"pause", "c1 paused", 2 * time.Second},
 		{"delay", "c1-n1 slower by 1ms", messagesPerCall * time.Millisecond},
 		{"delay", "c1-n1 slower by 1e-05 TTL", messagesPerCall * 100 * time.Microsecond},
-		{"strike", "the reply of command 3 from c1 to n1 comes 0.5 TTL+250us late", 5*time.Second + 250*time.Microsecond},
+		{"strike", "the reply of command 3 from c1 to n1 comes 0.5 TTL+250us late",
+			5*time.Second + 250*time.Microsecond},
 		{"strike", "the reply of command 3 from c1 to n1 is lost", Never},
 		{"clock", "n1 clock jumps 1m30s back", 90 * time.Second},
 		{"clock", "n1 clock runs at 0.5 times real time", time.Second},
@@ -50,7 +52,8 @@ func TestOverlappingPausesCountOnce(t *testing.T) {
 	pause := func(from, to int64) Fault {
 		return Fault{Fault: "pause", On: []string{"c1"}, Start: from * second, Stop: to * second}
 	}
-	if got := withFaults("sim", pause(1, 5), pause(3, 7), pause(20, 30)).Paused("c1", 4*second, 9*second); got != 6*second {
+	if got := withFaults("sim", pause(1, 5), pause(3, 7), pause(20, 30)).Paused("c1", 4*second,
+		9*second); got != 6*second {
 		t.Errorf("paused for %v, want 6s", time.Duration(got))
 	}
 }
@@ -59,7 +62,8 @@ func TestOverlappingPausesCountOnce(t *testing.T) {
 func TestExecutedByTheNodesClock(t *testing.T) {
 	late := history.Event{T: 8 * second, Server: &history.Server{Node: "n1", Clock: 7 * second}}
 	step := func(node string, from, to int64) Fault {
-		return Fault{Fault: "clock", On: []string{node}, What: "clock jumps 1s back", Start: from * second, Stop: to * second}
+		return Fault{Fault: "clock", On: []string{node}, What: "clock jumps 1s back", Start: from * second,
+			Stop: to * second}
 	}
 	if got := withFaults("process", step("n2", 5, 9), step("n1", 1, 2)).executed(&late); got != 7*second {
 		t.Errorf("with other clock faults it ran at %v, want 7s", time.Duration(got))

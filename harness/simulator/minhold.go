@@ -28,7 +28,10 @@ func undeclaredMinHold(h *history.History) string {
 			continue
 		}
 		at := lastCommandOf(h.Events[:i], e.Op)
-		if at < 0 || renewsInFull(h.Events[at].Server, h.Header.TTL) || !shortensExpiry(h.Events[:at], h.Events[at], margin) {
+		if at < 0 || renewsInFull(h.Events[at].Server, h.Header.TTL) {
+			continue
+		}
+		if !shortensExpiry(h.Events[:at], h.Events[at], margin) {
 			continue
 		}
 		grant := slices.IndexFunc(h.Events, func(g history.Event) bool {

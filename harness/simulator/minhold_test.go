@@ -13,7 +13,8 @@ func TestUndeclaredMinHold(t *testing.T) {
 		return history.Event{T: at * second, Op: &history.Op{Client: "c1", Process: 1, Acq: 1, F: f, Type: typ}}
 	}
 	command := func(at, clock int64, owner string, left int64) history.Event {
-		s := history.Server{Node: "n1", Client: "c1", Key: "lock", Clock: clock * second, Owner: owner, PTTL: left * 1000}
+		s := history.Server{Node: "n1", Client: "c1", Key: "lock", Clock: clock * second, Owner: owner,
+			PTTL: left * 1000}
 		return history.Event{T: at * second, Server: &s}
 	}
 	for _, c := range []struct {
