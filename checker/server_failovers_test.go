@@ -97,3 +97,15 @@ func TestTokenAfterAFailover(t *testing.T) {
 		t.Errorf("the grant's token is %s, want c1#10", got)
 	}
 }
+
+// A cluster that is down refuses a release, although no fault is on the node that has the key.
+func TestReleaseWhileTheClusterIsDown(t *testing.T) {
+	refusedWith := func(reply string) *history.History {
+		h := basicHistory(join(taken(1, "c1", 1, "c1#1"), invoke(3, "c1", history.Release, 1),
+			replied(server(3.05, "n1", "c1", "EVALSHA", "c1#1", 7.9), reply), info(3.1, "c1", history.Release, 1),
+			gone(10.95, "n1", "", history.Expired))...)
+		return with(h, func(h *history.Header) { h.Topology, h.Nodes = "cluster", 6 })
+	}
+	wantKind(t, "the cluster is down", checks.Orphans, refusedWith("CLUSTERDOWN The cluster is down"), "")
+	wantKind(t, "the script is missing", checks.Orphans, refusedWith("NOSCRIPT No matching script"), Orphan)
+}

@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
@@ -61,6 +62,16 @@ func (f evidence) nodesInUse(client string, from, to int64) (nodes []string) {
 		add(node)
 	}
 	return nodes
+}
+
+// wasClusterDown reports whether a node refused commands on a key in [from, to] because its Redis Cluster was down.
+// The fault behind that may be on any other node.
+func (f evidence) wasClusterDown(p facts.Place, from, to int64) bool {
+	_, steps := facts.SplitAt(f.Keys.ByPlace[p], from)
+	steps, _ = facts.SplitAt(steps, to+1)
+	return f.Sharded() && slices.ContainsFunc(steps, func(s *facts.Touch) bool {
+		return strings.HasPrefix(s.Reply, "CLUSTERDOWN")
+	})
 }
 
 // lastSuccess returns when a client made its last acquire that was granted before t, or 0. Its connections worked

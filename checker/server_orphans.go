@@ -300,7 +300,7 @@ func (o *orphanChecker) checkUnowned(p facts.Place, l *keyLifetime, t tenure, fr
 	f := o.facts
 	final := l.touches[len(l.touches)-1]
 	died := t.a.CrashIndex >= 0 && f.History.Events[t.a.CrashIndex].T <= free.From+o.grace
-	hindered := died || o.cleanupBlocked(p, l, t) || o.late(p, l, t)
+	hindered := died || o.cleanupBlocked(p, l, t) || f.wasClusterDown(p, t.cleanup, t.To) || o.late(p, l, t)
 	renewed := o.renewed(p, l, free)
 	long := free.To-free.From > o.grace
 	kind, what := "", ""
