@@ -97,7 +97,8 @@ func (t *Trace) Slight() int64 { return t.ttl / 400 }
 // least the given length. It returns nil if there is none. An empty node stands for any server.
 func (t *Trace) Hindrance(client, node string, from, to, least int64) *Fault {
 	x := t.faultDuring(from, to, func(x *Fault) bool {
-		return t.liesBetween(x, client, node) && (x.length() >= least || x.breaksConnections())
+		isEnough := x.length() >= least || x.breaksConnections()
+		return isEnough && t.liesBetween(x, client, node) && !t.hasFollowed(client, x, from, to)
 	})
 	if x != nil || node == "" {
 		return x
@@ -110,6 +111,14 @@ func (t *Trace) Hindrance(client, node string, from, to, least int64) *Fault {
 	return t.faultDuring(idleSince, from, func(x *Fault) bool {
 		return idleSince > 0 && x.breaksConnections() && t.liesBetween(x, client, node)
 	})
+}
+
+// hasFollowed reports whether a fault replaced the primary before [from, to], and the client reached the new one.
+func (t *Trace) hasFollowed(client string, x *Fault, from, to int64) bool {
+	if !x.is(failover, history.Promotion) || len(x.On) != 2 || t.timeOf(x.StartIndex) > from+t.Slight() {
+		return false
+	}
+	return len(t.within(t.commands[link{client, x.On[1]}], x.Start, min(to, from+t.margin()))) > 0
 }
 
 // liesBetween reports whether a fault is on a client, on a node, or on a link between them.

@@ -75,7 +75,8 @@ func (t *Trace) Servers(check string, v *checker.Found) Evidence {
 //	9.999   the key expires, since the clock is 1 ms ahead: c2 would have come a moment later anyway
 func (t *Trace) overlap(holds []*facts.Acquisition) Evidence {
 	e := t.admittedAny(holds)
-	if e.Proves() && e.spare < t.margin() && together(holds).To > e.due {
+	both := together(holds)
+	if e.Proves() && (both.From >= e.due || e.spare < t.margin() && both.To > e.due) {
 		return Evidence{Marginal: true}
 	}
 	if e.Implicates() || !t.renews() || t.History.Header.Has(impl.AbilityUntil) {

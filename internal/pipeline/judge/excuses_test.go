@@ -1,0 +1,138 @@
+//go:build !small
+
+package judge_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/campaign/demonstrate"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// Parts of scenarios, with two clients and a TTL of 10 s.
+const (
+	shortWork = "workload: {hold: 0.25ttl}\nlength: 1ttl\n"
+	longWork  = "workload: {hold: 1.5ttl}\nlength: 2ttl\n"
+	fiveNodes = "topology: independent\n"
+	replica   = "topology: replicated\n"
+
+	inHold = "{when: {op: acquire, type: ok, nth: 1, after: 0.02ttl}, "
+	// Each client reaches three nodes, and they share n3.
+	bareMajorities = "{when: {at: 0}, cut: {from: [c1], to: [n4, n5], mode: reset}}, " +
+		"{when: {at: 0}, cut: {from: [c2], to: [n1, n2], mode: reset}}, "
+	// c2 reaches only n5, which c1 does not reach.
+	oneVote = "{when: {at: 0}, cut: {from: [c1], to: [n5], mode: reset}}, " +
+		"{when: {at: 0}, cut: {from: [c2], to: [n1, n2, n3, n4], mode: reset}}, "
+	unreplicated = "{when: {at: 0}, cut: {from: [primary], to: [replicas]}}, " + inHold + "failover: {}}"
+	tinyStep     = inHold + "clock: {node: n1, jump: 1ms}}"
+)
+
+func play(t *testing.T, lock, settings, faults string) (judge.Run, *history.History) {
+	t.Helper()
+	text := "name: case\nabout: A case.\nclients: 2\n" + settings + "nemesis: [" + faults + "]\n"
+	kit := runs.Kit{Find: catalogue.Find, Settle: demonstrate.Settle}
+	run, h := kit.Play(t.Context(), store.Job{Scenario: "case", Inline: text, Lock: lock, World: "sim", Seed: 1}, runs.Keep{})
+	if run.Error != "" {
+		t.Fatal(run.Error)
+	}
+	return run, h
+}
+
+func firstOf(t *testing.T, results []checker.Result, check string) checker.Found {
+	t.Helper()
+	i := slices.IndexFunc(results, func(r checker.Result) bool { return r.Name == check })
+	if i < 0 || len(results[i].Violations) == 0 {
+		t.Fatalf("%s has no violation", check)
+	}
+	return results[i].Violations[0]
+}
+
+// TestCauseOfAnOverlap has each exemption beside runs in which the same kind of fault explains nothing.
+func TestCauseOfAnOverlap(t *testing.T) {
+	for _, c := range []struct{ name, lock, settings, faults, exemption, because string }{
+		{"a jump past the expiry", "basic", shortWork, inHold + "clock: {node: n1, jump: 2ttl}}", "clock-jump", "n1's clock expired c1's key"},
+		{"the healing of a clock that is behind", "basic", shortWork,
+			"{when: {at: 0}, clock: {node: n1, jump: -2ttl}, for: 0.05ttl}", "clock-jump", "n1's clock expired c1's key"},
+		{"a tiny step in an overrun", "basic", longWork, tinyStep, "no-renewal", ""},
+		{"a tiny step beside a wrong answer", "fail-open", shortWork,
+			tinyStep + ", " + inHold + "cut: {from: [c2], to: [n1], mode: reset}}", "", ""},
+		{"a flush", "basic", shortWork, inHold + "flush: {node: n1}}", "data-loss", "n1 lost c1's key"},
+		{"a flush after the second grant", "basic", longWork, "{when: {at: 1.2ttl}, flush: {node: n1}}", "no-renewal", ""},
+		{"a failover without the key", "basic", replica + shortWork, unreplicated, "data-loss", "n2 did not have c1's key"},
+		{"a failover with the key", "basic", replica + longWork, inHold + "failover: {}}", "no-renewal", ""},
+		{"the shared node loses its vote", "redlock", fiveNodes + shortWork, bareMajorities + inHold + "flush: {node: n3}}", "vote-loss", "n3 lost"},
+		{"a majority loses its votes", "redlock", fiveNodes + shortWork, inHold + "flush: {node: [n1, n2, n3]}}", "data-loss", "n2 lost"},
+		{"a lost vote that the rival does not use", "redlock-quorum-by-client", fiveNodes + shortWork,
+			oneVote + inHold + "flush: {node: n1}}", "", ""},
+		{"a pause past the lease", "watchdog", longWork, inHold + "pause: {client: caller}, for: 1.2ttl}", "paused-holder", "c1 was paused"},
+		{"a brief pause of a lock that never renews", "renewal-never-started", longWork, inHold + "pause: {client: caller}, for: 1ms}", "", ""},
+		{"a cut of the holder", "watchdog", longWork, inHold + "cut: {from: [caller], to: [n1]}}", "no-notification", "hindered c1"},
+		{"a brief cut of a lock that never renews", "renewal-never-started", longWork,
+			inHold + "cut: {from: [caller], to: [n1], mode: reset}, for: 1ms}", "", ""},
+		{"a cut of the rival", "renewal-never-started", longWork, inHold + "cut: {from: [c2], to: [n1], mode: reset}, for: 0.5ttl}", "", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run, _ := play(t, c.lock, c.settings, c.faults)
+			v := firstOf(t, run.Checks, checks.Exclusion)
+			if v.Exemption != c.exemption || (v.Severity == checks.Bug) != (c.exemption == "") {
+				t.Errorf("%s by %q, want %q: %s", v.Severity, v.Exemption, c.exemption, v.Summary)
+			}
+			if got := strings.Join(v.Because, "; "); !strings.Contains(got, c.because) || (got == "") != (c.because == "") {
+				t.Errorf("because %q, want %q", got, c.because)
+			}
+		})
+	}
+}
+
+// TestCauseWithoutATrace removes the server trace, so that only the records of the faults are left.
+func TestCauseWithoutATrace(t *testing.T) {
+	const refused = inHold + "cut: {from: [c2], to: [n1], mode: reset}}, "
+	for _, c := range []struct{ name, lock, settings, faults, exemption string }{
+		{"a jump past the expiry", "basic", shortWork, inHold + "clock: {node: n1, jump: 2ttl}}", "clock-jump"},
+		{"a fast clock", "basic", shortWork, inHold + "clock: {node: n1, rate: 50}}", "clock-jump"},
+		{"an empty restart", "basic", shortWork, inHold + "kill: {node: n1, restart: lose}, for: 0.01ttl}", "data-loss"},
+		{"a failover", "basic", replica + shortWork, unreplicated, "undetermined"},
+		{"one of five loses its keys", "redlock", fiveNodes + shortWork, bareMajorities + inHold + "flush: {node: n3}}", "undetermined"},
+		{"a tiny step", "fail-open", shortWork, refused + tinyStep, ""},
+		{"a step back", "fail-open", shortWork, refused + inHold + "clock: {node: n1, jump: -2ttl}}", ""},
+		{"a script flush", "fail-open", shortWork, refused + inHold + "flush: {node: n1, scripts: true}}", ""},
+		{"a restart with the data", "fail-open", shortWork, inHold + "kill: {node: n1, restart: keep}, for: 0.2ttl}", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			_, h := play(t, c.lock, c.settings, c.faults)
+			run := judge.Finish(judge.Conclude(judge.Check(judge.Run{}, checker.Untraced(h), judge.Setup{})))
+			if v := firstOf(t, run.Checks, checks.Exclusion); v.Exemption != c.exemption {
+				t.Errorf("%s by %q, want %q: %s %q", v.Severity, v.Exemption, c.exemption, v.Summary, v.Because)
+			}
+			last := run.Checks[len(run.Checks)-1]
+			isUnknown := last.Name == judge.CauseCheck && last.Verdict == checker.Unknown && last.Reason != ""
+			if isUnknown != (c.exemption == "undetermined") {
+				t.Errorf("the last check is %+v", last)
+			}
+		})
+	}
+}
+
+// TestCauseOfAnOrphan: only a fault that met the key's own calls excuses it.
+func TestCauseOfAnOrphan(t *testing.T) {
+	for _, c := range []struct{ name, lock, faults, exemption string }{
+		{"a lost release", "basic", "{when: {op: release, type: invoke, nth: 1}, strike: {client: caller, node: n1, deed: lose-request}}", "until-expiry"},
+		{"a pause of another client", "release-of-another-key", "{when: {at: 0.05ttl}, pause: {client: c2}, for: 0.1ttl}", ""},
+		{"a tiny step", "release-of-another-key", tinyStep, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run, _ := play(t, c.lock, "workload: {hold: 0.1ttl, call-timeout: 0.05ttl}\nlength: 1ttl\n", c.faults)
+			if v := firstOf(t, run.Checks, checks.Orphans); v.Exemption != c.exemption {
+				t.Errorf("%s by %q, want %q: %s %q", v.Severity, v.Exemption, c.exemption, v.Summary, v.Because)
+			}
+		})
+	}
+}
