@@ -199,16 +199,23 @@ func Judge(h *history.History) []Result {
 }
 
 // JudgeInFull is like [Judge], but lists every violation, and returns the facts that the checks have used.
-func JudgeInFull(h *history.History) (*facts.Facts, []Result) { return judge(h, All()) }
+func JudgeInFull(h *history.History) (*facts.Facts, []Result) {
+	f, failed := gather(h)
+	return f, runAll(f, failed, All())
+}
 
 // JudgeLoad runs only the load check. The history may be that of a run in progress.
 func JudgeLoad(h *history.History) Result {
-	_, results := judge(h, slices.DeleteFunc(All(), func(c Check) bool { return c.Name != checks.Load }))
-	return results[0]
+	return judge(h, slices.DeleteFunc(All(), func(c Check) bool { return c.Name != checks.Load }))[0]
 }
 
-func judge(h *history.History, all []Check) (*facts.Facts, []Result) {
+func judge(h *history.History, all []Check) []Result {
 	f, failed := gather(h)
+	return runAll(f, failed, all)
+}
+
+// runAll runs checks on facts. failed is why the facts could not be gathered, or "".
+func runAll(f *facts.Facts, failed string, all []Check) []Result {
 	results := slices.Grow([]Result(nil), len(all))
 	for _, c := range all {
 		r := run(c, f)
@@ -220,7 +227,7 @@ func judge(h *history.History, all []Check) (*facts.Facts, []Result) {
 			break
 		}
 	}
-	return f, results
+	return results
 }
 
 // gather is like [facts.Gather] but returns a panic as a reason. The history may be malformed in a

@@ -35,6 +35,7 @@ limit if the lock never renews its lease, and a bug if the lock should have noti
 ## Exemptions
 
 The first rule that applies sets the severity. JSON results name it in the violation's ^exemption^ field.
+A rule needs [evidence about that violation](../explanation/judging-a-lock.md#causes), which is in ^because^.
 
 The [fault search](../how-to/explore.md) injects faults that no lock survives. The last column shows where such a finding
 does not fail, whatever the threshold.

@@ -7,25 +7,33 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/basic"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/nemesis"
-	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
 
 // TestDataLossExplainsHarmToTheNextHolder: after a clock jump, a second holder beside a later
 // lease does not confirm that a command has ended an earlier one.
 func TestDataLossExplainsHarmToTheNextHolder(t *testing.T) {
-	of := func(check, kind string, holder int) violation {
-		return violation{check, checker.Found{Kind: kind, Roles: checker.Roles{checker.RoleHolder: holder}}}
+	s := load(t, "kleppmann-clock-jump")
+	s.Expect = nil
+	_, h := runs.Kit{}.PlayScenario(t.Context(), s, impl.Spec{Name: "basic", New: basic.New}, store.Job{Seed: 1})
+	b := newConfirmer(t.Context(), runs.Kit{}, s, impl.Spec{}, store.Job{}, judge.TraceOf(judge.Run{}, h), h)
+	harm := b.harm.all[0]
+	if harm.Kind != checker.Broken {
+		t.Fatalf("the first harm is %s", harm.Kind)
 	}
 	for _, c := range []struct {
-		kind      string
-		harmed    int
-		explained bool
-	}{{checker.Overwritten, 1, false}, {checker.Overwritten, 2, true}, {checker.Deleted, 2, true}, {checker.DataLost, 2, false}} {
-		s := suspicion{confirmer: &confirmer{s: &scenarios.Scenario{}, lossy: true}, violation: of(checks.Lease, c.kind, 1)}
-		if got := s.explainedByDataLoss(of(checks.Exclusion, checker.Broken, c.harmed)); got != c.explained {
-			t.Errorf("%s, harm to holder %d: explained is %v", c.kind, c.harmed, got)
+		kind                    string
+		isSameHolder, explained bool
+	}{{checker.Overwritten, true, false}, {checker.Overwritten, false, true}, {checker.Deleted, false, true}, {checker.DataLost, false, false}} {
+		suspected := violation{checks.Lease, checker.Found{Kind: c.kind}}
+		if c.isSameHolder {
+			suspected.Roles = checker.Roles{checker.RoleHolder: harm.holder()}
+		}
+		if got := (&suspicion{confirmer: b, violation: suspected}).explainedByDataLoss(harm); got != c.explained {
+			t.Errorf("%s, harm to the same holder %v: explained is %v", c.kind, c.isSameHolder, got)
 		}
 	}
 }

@@ -24,13 +24,14 @@ const (
 	fiveNodes = "topology: independent\n"
 	replica   = "topology: replicated\n"
 
+	lateRenewer = "renewal-interval-equal-to-ttl"
+
 	inHold = "{when: {op: acquire, type: ok, nth: 1, after: 0.02ttl}, "
 	// Each client reaches three nodes, and they share n3.
 	bareMajorities = "{when: {at: 0}, cut: {from: [c1], to: [n4, n5], mode: reset}}, " +
 		"{when: {at: 0}, cut: {from: [c2], to: [n1, n2], mode: reset}}, "
-	// c2 reaches only n5, which c1 does not reach.
-	oneVote = "{when: {at: 0}, cut: {from: [c1], to: [n5], mode: reset}}, " +
-		"{when: {at: 0}, cut: {from: [c2], to: [n1, n2, n3, n4], mode: reset}}, "
+	// c2 does not reach n5, whose vote c1 can then get.
+	oneVote      = "{when: {at: 0}, cut: {from: [c2], to: [n5], mode: reset}}, "
 	unreplicated = "{when: {at: 0}, cut: {from: [primary], to: [replicas]}}, " + inHold + "failover: {}}"
 	tinyStep     = inHold + "clock: {node: n1, jump: 1ms}}"
 )
@@ -39,7 +40,7 @@ func play(t *testing.T, lock, settings, faults string) (judge.Run, *history.Hist
 	t.Helper()
 	text := "name: case\nabout: A case.\nclients: 2\n" + settings + "nemesis: [" + faults + "]\n"
 	kit := runs.Kit{Find: catalogue.Find, Settle: demonstrate.Settle}
-	run, h := kit.Play(t.Context(), store.Job{Scenario: "case", Inline: text, Lock: lock, World: "sim", Seed: 1}, runs.Keep{})
+	run, h := kit.Play(t.Context(), store.Job{Scenario: "case", Inline: text, Lock: lock, World: "sim", Seed: 1, Auto: true}, runs.Keep{})
 	if run.Error != "" {
 		t.Fatal(run.Error)
 	}
@@ -70,14 +71,14 @@ func TestCauseOfAnOverlap(t *testing.T) {
 		{"a failover with the key", "basic", replica + longWork, inHold + "failover: {}}", "no-renewal", ""},
 		{"the shared node loses its vote", "redlock", fiveNodes + shortWork, bareMajorities + inHold + "flush: {node: n3}}", "vote-loss", "n3 lost"},
 		{"a majority loses its votes", "redlock", fiveNodes + shortWork, inHold + "flush: {node: [n1, n2, n3]}}", "data-loss", "n2 lost"},
-		{"a lost vote that the rival does not use", "redlock-quorum-by-client", fiveNodes + shortWork,
-			oneVote + inHold + "flush: {node: n1}}", "", ""},
+		{"a lost vote that gives the rival no quorum", "redlock-quorum-by-client", fiveNodes + shortWork,
+			oneVote + "{when: {op: acquire, type: ok, client: c2}, flush: {node: n1}}", "", ""},
 		{"a pause past the lease", "watchdog", longWork, inHold + "pause: {client: caller}, for: 1.2ttl}", "paused-holder", "c1 was paused"},
-		{"a brief pause of a lock that never renews", "renewal-never-started", longWork, inHold + "pause: {client: caller}, for: 1ms}", "", ""},
+		{"a brief pause of a lock that renews too late", lateRenewer, longWork, inHold + "pause: {client: caller}, for: 1ms}", "", ""},
 		{"a cut of the holder", "watchdog", longWork, inHold + "cut: {from: [caller], to: [n1]}}", "no-notification", "hindered c1"},
-		{"a brief cut of a lock that never renews", "renewal-never-started", longWork,
+		{"a brief cut of a lock that renews too late", lateRenewer, longWork,
 			inHold + "cut: {from: [caller], to: [n1], mode: reset}, for: 1ms}", "", ""},
-		{"a cut of the rival", "renewal-never-started", longWork, inHold + "cut: {from: [c2], to: [n1], mode: reset}, for: 0.5ttl}", "", ""},
+		{"a cut of the rival", lateRenewer, longWork, inHold + "cut: {from: [c2], to: [n1], mode: reset}, for: 0.5ttl}", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run, _ := play(t, c.lock, c.settings, c.faults)
@@ -104,7 +105,7 @@ func TestCauseWithoutATrace(t *testing.T) {
 		{"a tiny step", "fail-open", shortWork, refused + tinyStep, ""},
 		{"a step back", "fail-open", shortWork, refused + inHold + "clock: {node: n1, jump: -2ttl}}", ""},
 		{"a script flush", "fail-open", shortWork, refused + inHold + "flush: {node: n1, scripts: true}}", ""},
-		{"a restart with the data", "fail-open", shortWork, inHold + "kill: {node: n1, restart: keep}, for: 0.2ttl}", ""},
+		{"a restart with the data", "fail-open", shortWork, refused + inHold + "kill: {node: n1, restart: keep}, for: 0.01ttl}", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, h := play(t, c.lock, c.settings, c.faults)
@@ -124,7 +125,7 @@ func TestCauseWithoutATrace(t *testing.T) {
 // TestCauseOfAnOrphan: only a fault that met the key's own calls excuses it.
 func TestCauseOfAnOrphan(t *testing.T) {
 	for _, c := range []struct{ name, lock, faults, exemption string }{
-		{"a lost release", "basic", "{when: {op: release, type: invoke, nth: 1}, strike: {client: caller, node: n1, deed: lose-request}}", "until-expiry"},
+		{"a lost script", "evalsha-without-fallback", "{when: {op: release, type: ok, client: c2}, flush: {node: n1, scripts: true}}", "until-expiry"},
 		{"a pause of another client", "release-of-another-key", "{when: {at: 0.05ttl}, pause: {client: c2}, for: 0.1ttl}", ""},
 		{"a tiny step", "release-of-another-key", tinyStep, ""},
 	} {

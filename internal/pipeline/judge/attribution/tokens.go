@@ -164,6 +164,9 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 	set := t.lastSet(x, gone.Index)
 	result := absence{node: gone.Node, set: set.T, at: gone.T, due: t.due(set)}
 	gain := offset(gone) - offset(set)
+	if gone.Cmd == history.Expired && gone.T+gain < result.due-t.margin() {
+		gain = max(gain, t.stepAt(gone))
+	}
 	wasDue := gone.T+gain >= result.due-int64(2*time.Millisecond)-t.Slack() // by the node's clock
 	hasExpired := gone.Cmd == history.Expired || gone.Client != "" && gone.Sure && gone.Before == ""
 	isReleased := gone.Client == facts.OwnerOf(x.token) && gone.Sure && !hasExpired
@@ -182,6 +185,18 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 		result.fate = removed
 	}
 	return result
+}
+
+// stepAt returns the step of a node's clock that coincides with an expiry, or 0. The expiry may be reported with a
+// reading of the clock from just before the step.
+func (t *Trace) stepAt(expiry *facts.Touch) (gain int64) {
+	from, to := expiry.T-t.Slack(), expiry.T+t.Slack()
+	for _, x := range t.faults.during(from, to) {
+		if x.is(clock) && x.affects(expiry.Node) && x.gain(from, to) != facts.Never {
+			gain += x.gain(from, to)
+		}
+	}
+	return gain
 }
 
 // clockNoise is how far the clocks of two simulated nodes may differ without a fault.
