@@ -230,6 +230,12 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 	if x != nil {
 		here = t.fateOf(x, before)
 	}
+	if here.fate == present || here.fate == removed {
+		if at, ok := t.lostSecondKey(a, x, before); ok {
+			set := t.lastSet(x, before)
+			return absence{node: node, fate: lost, set: set.T, at: at, due: t.due(set)}
+		}
+	}
 	if !t.OneCounts() || here.fate != neverStored && here.fate != lost {
 		return here
 	}
@@ -247,6 +253,27 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 	}
 	here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
 	return here
+}
+
+// lostSecondKey returns when a node lost another expiring key of the grant that began a stay, while the stay lasted.
+// A lock may exclude others with one key, and name its owner in another.
+func (t *Trace) lostSecondKey(a *facts.Acquisition, x *stay, before int) (at int64, ok bool) {
+	if x.gone != nil {
+		before = min(before, x.gone.Index)
+	}
+	node, granted := x.stored.Node, x.stored.T
+	grant := t.within(t.commands[link{a.Client, node}], granted-t.Slight(), a.Done)
+	for _, loss := range t.within(t.losses, granted-t.Slight(), t.timeOf(before-1)) {
+		gone := t.History.Events[loss].Server
+		wasSet := func(i int) bool {
+			s := t.History.Events[i].Server
+			return i < loss && s.Key == gone.Key && s.PTTL > 0
+		}
+		if loss < before && gone.Node == node && gone.Key != a.Key && slices.ContainsFunc(grant, wasSet) {
+			return t.timeOf(loss), true
+		}
+	}
+	return 0, false
 }
 
 // originOf returns the stay of an acquisition's token on the primary that last set its expiry, or nil.
