@@ -59,9 +59,11 @@ func Skipped(reason string) []checker.Result {
 }
 
 // Classify sets the severity of every violation in results, and the title and advice of the
-// first violation of each kind, severity and command.
+// first violation of each kind, severity and command. It confirms nothing, and links each effect to its cause.
 func Classify(h *history.History, results []checker.Result, setup Setup) {
-	classify(func() *attribution.Trace { return TraceOf(Run{}, h) }, results, setup)
+	trace := TraceOf(Run{}, h)
+	classify(func() *attribution.Trace { return trace }, results, setup)
+	linkEffects(trace, results)
 }
 
 func classify(trace func() *attribution.Trace, results []checker.Result, setup Setup) {
