@@ -68,6 +68,8 @@ func TestCauseOfAnOverlap(t *testing.T) {
 		{"a flush", "basic", shortWork, inHold + "flush: {node: n1}}", "data-loss", "n1 lost c1's key"},
 		{"a flush after the second grant", "basic", longWork, "{when: {at: 1.2ttl}, flush: {node: n1}}", "no-renewal", ""},
 		{"a failover without the key", "basic", replica + shortWork, unreplicated, "data-loss", "n2 did not have c1's key"},
+		{"a flush of a token that all clients share", "fixed-identifier", shortWork, inHold + "flush: {node: n1}}", "data-loss", "n1 lost c1's key"},
+		{"a failover without a token that all clients share", "fixed-identifier", replica + shortWork, unreplicated, "data-loss", "n2 did not"},
 		{"a failover with the key", "basic", replica + longWork, inHold + "failover: {}}", "no-renewal", ""},
 		{"the shared node loses its vote", "redlock", fiveNodes + shortWork, bareMajorities + inHold + "flush: {node: n3}}", "vote-loss", "n3 lost"},
 		{"a majority loses its votes", "redlock", fiveNodes + shortWork, inHold + "flush: {node: [n1, n2, n3]}}", "data-loss", "n2 lost"},

@@ -279,7 +279,7 @@ func (t *Trace) absences(a *facts.Acquisition, index int) (all []absence) {
 		}
 		return all
 	}
-	latest := t.originOf(a, index+1)
+	latest, set := t.originOf(a, index+1)
 	if s := t.History.Events[index].Server; s != nil && latest != nil && s.Key == a.Key {
 		if x := t.absenceOn(a, s.Node, index+1); x.fate != present && t.hasLapsed(a, index) {
 			return []absence{x}
@@ -290,7 +290,7 @@ func (t *Trace) absences(a *facts.Acquisition, index int) (all []absence) {
 	}
 	x := t.absenceOn(a, latest.stored.Node, index+1)
 	if x.fate == present && t.hasLapsed(a, index) {
-		x = t.handover("the new primary", latest, index+1)
+		x = t.handover("the new primary", set, index+1)
 	}
 	return []absence{x}
 }

@@ -1,6 +1,7 @@
 package attribution
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -109,10 +110,21 @@ func offset(s *facts.Touch) int64 { return s.Clock - s.T }
 func (t *Trace) stayOf(a *facts.Acquisition, node string, before int) *stay {
 	all := t.tokens.stays[tokenAt{facts.Place{Node: node, Key: a.Key}, a.Alias}]
 	n := sort.Search(len(all), func(i int) bool { return all[i].stored.Index >= before })
+	for n > 0 && t.isAnothers(all[n-1].stored, a) {
+		n--
+	}
 	if n == 0 || all[n-1].gone != nil && all[n-1].gone.Index < t.outermost(a).InvokeIndex {
 		return nil
 	}
 	return all[n-1]
+}
+
+// isAnothers reports whether a command after an acquisition's grant came from another one with the same token.
+func (t *Trace) isAnothers(s *facts.Touch, a *facts.Acquisition) bool {
+	if s.Client == "" || s.Index < a.DoneIndex {
+		return false
+	}
+	return s.Client != a.Client || s.Made() && t.AcquisitionAt(s.Index) != a
 }
 
 // outermost returns the hold that an acquisition re-enters, or the acquisition itself.
@@ -169,7 +181,7 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 	}
 	wasDue := gone.T+gain >= result.due-int64(2*time.Millisecond)-t.Slack() // by the node's clock
 	hasExpired := gone.Cmd == history.Expired || gone.Client != "" && gone.Sure && gone.Before == ""
-	isReleased := gone.Client == facts.OwnerOf(x.token) && gone.Sure && !hasExpired
+	isReleased := gone.Client == cmp.Or(x.stored.Client, facts.OwnerOf(x.token)) && gone.Sure && !hasExpired
 	switch {
 	case hasExpired && !wasDue && (set.Node != gone.Node || t.wasReset(gone.Node, set.T, gone.T)):
 		result.fate = lost // the node had the token, but not its last renewal
@@ -240,7 +252,7 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 		return here
 	}
 	// The node may have followed a primary on which the token had ended.
-	origin := t.originOf(a, before)
+	origin, set := t.originOf(a, before)
 	if origin == nil {
 		return here
 	}
@@ -249,9 +261,9 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 	case there.fate == removed, there.fate == expiredEarly && x == nil:
 		return there
 	case x == nil:
-		return t.handover(node, origin, before)
+		return t.handover(node, set, before)
 	}
-	here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
+	here.due = t.due(set) // a former primary may have renewed it since
 	return here
 }
 
@@ -276,18 +288,20 @@ func (t *Trace) lostSecondKey(a *facts.Acquisition, x *stay, before int) (at int
 	return 0, false
 }
 
-// originOf returns the stay of an acquisition's token on the primary that last set its expiry, or nil.
-func (t *Trace) originOf(a *facts.Acquisition, before int) *stay {
+// originOf returns the command that last set the expiry of an acquisition's token, and the stay on that primary.
+// The stay is nil if there is none.
+func (t *Trace) originOf(a *facts.Acquisition, before int) (*stay, *facts.Touch) {
 	sets, _ := facts.Split(t.tokens.sets[t.expiryOf(facts.Place{Key: a.Key}, a.Alias)], before)
-	if len(sets) == 0 {
-		return nil
+	for _, set := range slices.Backward(sets) {
+		if !t.isAnothers(set, a) {
+			return t.stayOf(a, set.Node, before), set
+		}
 	}
-	return t.stayOf(a, sets[len(sets)-1].Node, before)
+	return nil, nil
 }
 
 // handover describes a node that served a key without a token that another node had stored.
-func (t *Trace) handover(node string, origin *stay, before int) absence {
-	set := t.lastSet(origin, before)
+func (t *Trace) handover(node string, set *facts.Touch, before int) absence {
 	return absence{node: node, fate: lost, set: set.T, at: t.timeOf(before - 1), due: t.due(set), isHandover: true}
 }
 
