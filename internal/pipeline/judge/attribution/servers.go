@@ -149,7 +149,7 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	case a.Key == "":
 		return t.lossesInHold(a, b.Done)
 	case b.Key == "":
-		return t.deprived(a, b.DoneIndex)
+		return t.deprived(a, t.grantOf(b))
 	}
 	var freed []absence
 	spare, isNeeded := int64(facts.Never), false
@@ -176,6 +176,17 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	e := t.evidenceOf(victim, freed)
 	e.spare = spare
 	return e
+}
+
+// grantOf returns the event at which the servers granted an acquire whose token is not known: the last command that
+// created a key, or else the answer.
+func (t *Trace) grantOf(a *facts.Acquisition) int {
+	for _, s := range slices.Backward(t.Keys.During(a)) {
+		if s.Made() {
+			return s.Index
+		}
+	}
+	return a.DoneIndex
 }
 
 // castOf returns the event at which a node gave a vote. A client may find its token from an earlier call, on a

@@ -274,7 +274,7 @@ func (t *Trace) lostSecondKey(a *facts.Acquisition, x *stay, before int) (at int
 		before = min(before, x.gone.Index)
 	}
 	node, granted := x.stored.Node, x.stored.T
-	grant := t.within(t.commands[link{a.Client, node}], granted-t.Slight(), a.Done)
+	grant := t.within(t.commands[link{a.Client, node}], granted-t.Slight(), max(a.Done, granted))
 	for _, loss := range t.within(t.losses, granted-t.Slight(), t.timeOf(before-1)) {
 		gone := t.History.Events[loss].Server
 		wasSet := func(i int) bool {
