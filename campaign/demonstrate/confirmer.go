@@ -51,10 +51,14 @@ type confirmer struct {
 	failure error
 }
 
-func newConfirmer(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, trace *attribution.Trace, h *history.History) *confirmer {
+func newConfirmer(
+	ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+	trace *attribution.Trace, h *history.History,
+) *confirmer {
 	b := &confirmer{
 		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: trace, ttl: h.Header.TTL, harm: indexHarm(trace, h),
-		benign: strings.Split(j.Habits, "\n"), shownByKey: map[string]*checker.Shown{}, outcomes: map[*checker.Shown]checker.Step{},
+		benign:     strings.Split(j.Habits, "\n"),
+		shownByKey: map[string]*checker.Shown{}, outcomes: map[*checker.Shown]checker.Step{},
 	}
 	b.firstSilentRelease = sync.OnceValue(b.findSilentRelease)
 	return b
@@ -189,7 +193,8 @@ const mostBlocked = 0.45
 // blocked returns a function that looks for a free lock that nobody is granted after the given time.
 func (b *confirmer) blocked(from int64) func(*history.History) *checker.Shown {
 	return func(h *history.History) *checker.Shown {
-		if d := checker.Blocked(h, from); d > b.share(mostBlocked) && !attribution.New(facts.Gather(h)).Prolonged(from, from+int64(d)) {
+		d := checker.Blocked(h, from)
+		if d > b.share(mostBlocked) && !attribution.New(facts.Gather(h)).Prolonged(from, from+int64(d)) {
 			shown := &checker.Shown{Check: checks.Liveness, Kind: checker.NoGrant,
 				Seen: fmt.Sprintf("The lock was free and clients were waiting, but none acquired it for %.2g TTL.", float64(d)/float64(b.ttl))}
 			b.outcomes[shown] = checker.Step{T: from + int64(d), Who: "others", What: "have waited " + duration(int64(d)) + " for a lock that nobody holds"}

@@ -105,7 +105,8 @@ func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 	shown, tried, untested := map[string]*checker.Shown{}, map[string]int{}, map[string]bool{}
 	habit := func(v checker.Found) string { return r.Name + " " + v.Kind + " " + causeOf(b.h, v) }
 	cause := func(v checker.Found) string { return habit(v) + " " + v.Exemption }
-	suspicions := slices.DeleteFunc(slices.Clone(r.Violations), func(v checker.Found) bool { return !checks.Suspicion(r.Name, v.Kind) })
+	isObserved := func(v checker.Found) bool { return !checks.Suspicion(r.Name, v.Kind) }
+	suspicions := slices.DeleteFunc(slices.Clone(r.Violations), isObserved)
 	for _, v := range suspicions {
 		if key := cause(v); b.isLong() && shown[key] == nil { // a replay is costly, and the run has had many chances
 			shown[key] = b.confirmedInRun(r.Name, v)
@@ -127,7 +128,8 @@ func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 	i := slices.IndexFunc(r.Remarks, func(v checker.Found) bool { return v.Severity == checks.Bug && untested[cause(v)] })
 	if i >= 0 && r.Verdict == checker.Pass {
 		r.Verdict = checker.Unknown
-		r.Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, and the run is too long to replay.", r.Remarks[i].Summary)
+		r.Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, and the run is too long to replay.",
+			r.Remarks[i].Summary)
 	}
 	return r
 }

@@ -110,15 +110,16 @@ func (s *suspicion) seenByCallers(harm violation) bool {
 // misledHolder reports whether a rival acquired the lock before the end of validity that the
 // holder had been given.
 func (s *suspicion) misledHolder(harm violation) bool {
-	return s.Kind == checker.TooLate && harm.Kind == checker.Overrun && harm.holder() == s.holder() && !s.byServers(harm) &&
-		s.timeOf(harm, checker.RoleRival) < s.facts.UntilAt(s.Roles[checker.RoleAnswer])
+	return s.Kind == checker.TooLate && harm.Kind == checker.Overrun && harm.holder() == s.holder() &&
+		!s.byServers(harm) && s.timeOf(harm, checker.RoleRival) < s.facts.UntilAt(s.Roles[checker.RoleAnswer])
 }
 
 // leftHolderUnaware reports whether a rival acquired the lock after a lease had expired and
 // before the lock notified its holder, which was running all the time.
 func (s *suspicion) leftHolderUnaware(harm violation) bool {
 	loss, answer, ok := unnoticedSpan(s.Found)
-	if s.check != checks.LossNotice || !ok || harm.Kind != checker.Overrun || harm.holder() != s.holder() || s.byServers(harm) {
+	isOwnOverrun := harm.Kind == checker.Overrun && harm.holder() == s.holder()
+	if s.check != checks.LossNotice || !ok || !isOwnOverrun || s.byServers(harm) {
 		return false
 	}
 	expiry, reply := s.h.Events[loss], s.h.Events[answer]
@@ -186,7 +187,8 @@ func (s *suspicion) holderSawLoss() bool {
 	hasAsked := slices.ContainsFunc(s.facts.Keys.Of(holder.Client, loss, answer), func(x *facts.Touch) bool {
 		return x.Key == holder.Key && x.T < before && !facts.IsError(x.Reply)
 	})
-	return hasAsked && s.facts.Hindrance(holder.Client, "", s.h.Events[loss].T+1, s.h.Events[answer].T, s.facts.Slight()) == nil
+	from, to := s.h.Events[loss].T+1, s.h.Events[answer].T
+	return hasAsked && s.facts.Hindrance(holder.Client, "", from, to, s.facts.Slight()) == nil
 }
 
 // timeOf returns the time of the event that has a role in a violation.

@@ -64,7 +64,9 @@ func isExplained(t *attribution.Trace, harm violation, ignorePauses bool) bool {
 		first, _ := t.Span(&harm.Found)
 		return t.Prolonged(first, endOfWait(t, harm))
 	case harm.check == checks.Updates:
-		return slices.ContainsFunc(t.LateAccesses(&harm.Found), func(o attribution.Overstay) bool { return t.WriteObstacle(o) != nil })
+		return slices.ContainsFunc(t.LateAccesses(&harm.Found), func(o attribution.Overstay) bool {
+			return t.WriteObstacle(o) != nil
+		})
 	case harm.Kind != checker.Overrun || header.Has(impl.AbilityUntil) || ignorePauses:
 		return false
 	}

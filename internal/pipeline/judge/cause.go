@@ -155,7 +155,8 @@ func ByServers(v checker.Found) bool {
 
 // ByHolder reports whether a violation is a design limit because its holder outlived its lease.
 func ByHolder(v checker.Found) bool {
-	return slices.Contains([]string{"write-after-check", "fenced-write", "no-renewal", "paused-holder", "no-notification"}, v.Exemption)
+	overruns := []string{"write-after-check", "fenced-write", "no-renewal", "paused-holder", "no-notification"}
+	return slices.Contains(overruns, v.Exemption)
 }
 
 // IsUndetermined reports whether the history cannot show who caused a violation.

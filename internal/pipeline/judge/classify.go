@@ -112,7 +112,8 @@ type pair [2]*facts.Acquisition
 
 func newEvidence(trace *attribution.Trace, results []checker.Result, setup Setup) *evidence {
 	e := &evidence{
-		Setup: setup, Trace: trace, results: results, granted: slices.ContainsFunc(trace.Acquisitions, (*facts.Acquisition).Held),
+		Setup: setup, Trace: trace, results: results,
+		granted:  slices.ContainsFunc(trace.Acquisitions, (*facts.Acquisition).Held),
 		overlaps: map[pair]violation{}, overranByBug: map[*facts.Acquisition]bool{},
 		damaging: map[*facts.Acquisition]bool{}, besideThread: map[int]bool{},
 	}

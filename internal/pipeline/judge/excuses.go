@@ -33,7 +33,9 @@ func (v violation) citeServers() bool {
 
 // effectsOfLoss are the checks whose violations the loss of a key can explain. Deleting the next holder's key,
 // extending a lost lease and never reporting the loss remain bugs.
-var effectsOfLoss = []string{checks.Exclusion, checks.Updates, checks.Fencing, checks.Linearizability, checks.Lease, checks.Order}
+var effectsOfLoss = []string{
+	checks.Exclusion, checks.Updates, checks.Fencing, checks.Linearizability, checks.Lease, checks.Order,
+}
 
 // byServers reports whether the violation is the direct effect of what servers did to a key.
 func (v violation) byServers() bool { return v.Kind != checker.LateNotice && v.citeServers() }
@@ -95,7 +97,8 @@ func (v violation) followsBug() bool {
 // wroteLate reports whether one of two accesses reached the resource after its hold, or came from an overrun.
 func (v violation) wroteLate() bool {
 	for _, o := range v.overstays {
-		v.cite(fmt.Sprintf("an access of %s arrived at %s, and its hold had ended by %s", o.Client, v.At(o.Until), v.At(o.EndedBy)))
+		v.cite(fmt.Sprintf("an access of %s arrived at %s, and its hold had ended by %s",
+			o.Client, v.At(o.Until), v.At(o.EndedBy)))
 	}
 	_, hasOverlap := v.overlap()
 	return hasOverlap || len(v.overstays) > 0
@@ -185,7 +188,8 @@ func (v violation) blockedUntilExpiry() bool {
 	if slices.ContainsFunc(blockers, func(a *facts.Acquisition) bool { return v.rejectedRelease(a) != "" }) {
 		return false
 	}
-	return slices.ContainsFunc(blockers, func(a *facts.Acquisition) bool { return v.cite(v.disturbance(a)) }) || v.blockedWithinTTL()
+	wasDisturbed := func(a *facts.Acquisition) bool { return v.cite(v.disturbance(a)) }
+	return slices.ContainsFunc(blockers, wasDisturbed) || v.blockedWithinTTL()
 }
 
 // lastAnswer returns when the last acquire of the violation returned.
@@ -226,7 +230,8 @@ func (v violation) crossesSlots() bool {
 // at both ends are left out: the first may have met the fault, and the last another holder.
 func recoversFromFailingFast(v violation) bool {
 	first := v.acquisition(checker.RoleVictim)
-	if v.Kind != checker.NoGrant && v.Kind != checker.ShutOut || !v.Complete() || first == nil || !v.trippedBreaker(first) {
+	isWait := v.Kind == checker.NoGrant || v.Kind == checker.ShutOut
+	if !isWait || !v.Complete() || first == nil || !v.trippedBreaker(first) {
 		return false
 	}
 	last := slices.Max(v.Ops)

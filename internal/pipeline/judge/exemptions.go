@@ -122,8 +122,9 @@ var exemptions = []Exemption{{
 	applies: func(v violation) bool { return v.isOverrun() && !v.has(impl.AbilityUntil) && v.pausePast() != nil },
 }, {
 	Name: undetermined, Severity: checks.Limit, Waiver: InSearch,
-	Title:   "cause unknown: a server's fault may explain it, but no trace shows whether it does",
-	Reason:  "the lock is neither accused nor cleared: unless the scenario expects the violation, its run has an unknown check named cause",
+	Title: "cause unknown: a server's fault may explain it, but no trace shows whether it does",
+	Reason: "the lock is neither accused nor cleared: unless the scenario expects the violation, " +
+		"its run has an unknown check named cause",
 	applies: func(v violation) bool { return v.cite(v.servers.Doubt) },
 }, {
 	Name: "no-notification", Severity: checks.Limit,

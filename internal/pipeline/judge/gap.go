@@ -92,7 +92,8 @@ func (r *Report) gapState(g Gap) State {
 		return New
 	case r.Mode == ModeTest, r.Mode == ModeExplore:
 		return Tolerated
-	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(append(checks.Names(), CauseCheck), g.Check):
+	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check),
+		r.Mode == ModeAuto && g.Check == CauseCheck:
 		return Tolerated // the run was judged, and one check found nothing to judge in it
 	}
 	return New

@@ -121,7 +121,8 @@ func Finish(run Run) Run {
 	}
 	run.trace = nil
 	if doubt != "" {
-		run.Checks = append(run.Checks, checker.Result{Name: CauseCheck, Verdict: checker.Unknown, Applies: true, Reason: doubt})
+		unknown := checker.Result{Name: CauseCheck, Verdict: checker.Unknown, Applies: true, Reason: doubt}
+		run.Checks = append(run.Checks, unknown)
 		return Conclude(run)
 	}
 	return run

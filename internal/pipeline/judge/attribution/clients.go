@@ -195,7 +195,8 @@ func (t *Trace) Obstacle(client, node string, from, to, least int64) string {
 func (t *Trace) RenewalObstacle(o Overstay) string {
 	from, least := max(o.LeaseStart, o.Ended-t.ttl), t.ttl/50
 	obstacle := func(node string) string {
-		if x := t.Hindrance(o.Client, node, from, o.EndedBy, least); x != nil && x.length() < least && !t.hasRenewal && o.Key != "" {
+		x := t.Hindrance(o.Client, node, from, o.EndedBy, least)
+		if x != nil && x.length() < least && !t.hasRenewal && o.Key != "" {
 			return t.Refusal(o.Client, node, from, o.EndedBy)
 		}
 		return t.Obstacle(o.Client, node, from, o.EndedBy, least)
@@ -284,7 +285,9 @@ func (t *Trace) PausedAfterWork(x *Fault) bool {
 // WrongClock returns a step of at least a twentieth of the TTL by which a client's clock was wrong during
 // [from, to], or nil.
 func (t *Trace) WrongClock(from, to int64) *Fault {
-	return t.faultDuring(from, to, func(x *Fault) bool { return x.is(clientClock) && max(x.amount, -x.amount) >= t.margin() })
+	return t.faultDuring(from, to, func(x *Fault) bool {
+		return x.is(clientClock) && max(x.amount, -x.amount) >= t.margin()
+	})
 }
 
 // Election returns a failover during [from, to] in which the servers chose the new primary, or nil.

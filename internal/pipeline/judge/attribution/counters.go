@@ -82,8 +82,11 @@ func (t *Trace) counterReset(holds []*facts.Acquisition) Evidence {
 	if t.counters.isTraced && !t.isBlind() {
 		return Evidence{}
 	}
-	e := t.lossesBetween(window{from: from, certain: first.Done, to: last.Done, gain: facts.Never, what: "the source of the tokens"})
-	setBack := t.faultDuring(from, last.Done, func(x *Fault) bool { return x.is(clock) && x.loss(from, last.Done) >= last.Invoked-first.Done })
+	w := window{from: from, certain: first.Done, to: last.Done, gain: facts.Never, what: "the source of the tokens"}
+	e := t.lossesBetween(w)
+	setBack := t.faultDuring(from, last.Done, func(x *Fault) bool {
+		return x.is(clock) && x.loss(from, last.Done) >= last.Invoked-first.Done
+	})
 	if !e.Implicates() && setBack != nil {
 		e.Doubt = fmt.Sprintf("no trace shows whether the tokens depend on %s", setBack)
 	}

@@ -57,7 +57,8 @@ func (t *Trace) lossesBetween(w window) Evidence {
 	for _, i := range t.within(t.losses, w.from, w.to) {
 		node := t.History.Events[i].Server.Node
 		if !slices.ContainsFunc(e.Acts, func(a Act) bool { return a.Nodes[0] == node }) {
-			e.Acts = append(e.Acts, Act{Nodes: []string{node}, What: fmt.Sprintf("%s lost its keys at %s", node, t.At(t.timeOf(i)))})
+			what := fmt.Sprintf("%s lost its keys at %s", node, t.At(t.timeOf(i)))
+			e.Acts = append(e.Acts, Act{Nodes: []string{node}, What: what})
 		}
 	}
 	var suspect *Fault
@@ -95,7 +96,8 @@ func (t *Trace) destroys(x *Fault, w window) (isPossible, isCertain bool) {
 	case x.changesPrimary():
 		// A primary that was replaced earlier may still be granting.
 		isDuring, runsOn := at >= w.from || len(x.On) == 1, strings.Contains(x.What, "runs on")
-		hasNoKeys := !t.isBlind() && len(x.On) == 2 && !x.is(migrate) && len(t.within(t.promotions, x.Start, at+t.Slack())) == 0
+		isTracedPromotion := !t.isBlind() && len(x.On) == 2 && !x.is(migrate)
+		hasNoKeys := isTracedPromotion && len(t.within(t.promotions, x.Start, at+t.Slack())) == 0
 		return isDuring || runsOn || x.is(history.Promotion), hasNoKeys && at >= w.from
 	case !x.losesData() || !t.isBlind(): // a trace reports what is lost
 		return false, false

@@ -331,7 +331,9 @@ func (t *Trace) evidenceOf(a *facts.Acquisition, all []absence) Evidence {
 
 // hitWith returns the node of an absence, and the others to which the same fault did the same.
 func (t *Trace) hitWith(x absence) []string {
-	cause := t.faultDuring(x.at-t.Slack(), x.at+t.Slack(), func(f *Fault) bool { return f.losesData() && f.affects(x.node) })
+	cause := t.faultDuring(x.at-t.Slack(), x.at+t.Slack(), func(f *Fault) bool {
+		return f.losesData() && f.affects(x.node)
+	})
 	if x.fate == expiredEarly {
 		cause = t.faultDuring(x.set, x.at+t.Slack(), func(f *Fault) bool {
 			return f.is(clock) && f.affects(x.node) && f.gain(x.set, x.at+t.Slack()) >= (x.due-x.at)/2
