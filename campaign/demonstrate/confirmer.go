@@ -172,8 +172,20 @@ func (b *confirmer) newHarm(h *history.History, x experiment) *checker.Shown {
 	// A lease that is not renewed and does not report its end can always be overrun, and lose updates.
 	fixed, outlived := !b.reportsLeaseEnd() && !b.h.Header.Has(impl.AbilityRenews), false
 	trace := sync.OnceValue(func() *attribution.Trace { return attribution.New(facts.Gather(h)) })
-	for _, v := range observedHarm(h) {
+	// Once the servers have admitted two holders, what else happens to those two proves nothing.
+	doubled := map[*facts.Acquisition]bool{}
+	isDoubled := func(a *facts.Acquisition) bool { return doubled[a] }
+	observed := observedHarm(h)
+	for _, v := range observed {
+		if v.check == checks.Exclusion && trace().Servers(v.check, &v.Found).Implicates() {
+			for _, a := range trace().Parties(&v.Found) {
+				doubled[a] = true
+			}
+		}
+	}
+	for _, v := range observed {
 		switch {
+		case v.check != checks.Liveness && slices.ContainsFunc(trace().Parties(&v.Found), isDoubled):
 		case fixed && (v.Kind == checker.Overrun || outlived && v.check == checks.Updates):
 			outlived = true
 		case b.harm.hasLike(v, h.Events[slices.Max(v.Ops)].T), isExplained(trace(), v, x.pauses):

@@ -232,12 +232,16 @@ func (t *Trace) indexAt(at int64) int {
 	return sort.Search(len(t.History.Events), func(i int) bool { return t.timeOf(i) > at })
 }
 
-// MissedReply returns a fault that lost or delayed the reply to one command of a client in [from, to], or nil.
-// An empty client stands for any.
+// MissedReply returns the fault that lost or delayed a node's reply to one command of a client in [from, to].
+// It returns nil if there is none, or if the client missed several replies.
 func (t *Trace) MissedReply(client, node string, from, to int64) *Fault {
-	return t.faultDuring(from, to, func(x *Fault) bool {
-		return x.missesReply() && x.length() >= t.Slight() && (client == "" || t.liesBetween(x, client, node))
+	missed := slices.DeleteFunc(t.faults.during(from, to), func(x *Fault) bool {
+		return !x.missesReply() || x.length() < t.Slight() || !t.liesBetween(x, client, "")
 	})
+	if len(missed) != 1 || !t.liesBetween(missed[0], client, node) {
+		return nil
+	}
+	return missed[0]
 }
 
 // CanceledRelease returns the fault that canceled the context of an acquisition's release, or nil.

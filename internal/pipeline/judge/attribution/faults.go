@@ -148,11 +148,12 @@ func (t *Trace) struckBy(x *Fault) int64 {
 	want := strings.TrimSuffix(strings.ToUpper(m[1]), "SHA")
 	remaining, _ := strconv.Atoi(m[2]) // the pattern has only digits
 	commands := t.commands[link{client, node}]
+	key := "" // a script has an event for each of its keys, so only one key counts
 	for _, i := range commands[sort.SearchInts(commands, x.StartIndex):] {
 		s := t.History.Events[i].Server
 		isMatch := want == "COMMAND" || want == strings.TrimSuffix(s.Cmd, "SHA")
-		if isMatch && !facts.IsError(s.Reply) {
-			remaining--
+		if isMatch && !facts.IsError(s.Reply) && (key == "" || key == s.Key) {
+			key, remaining = s.Key, remaining-1
 		}
 		if remaining <= 0 {
 			return t.timeOf(i)
