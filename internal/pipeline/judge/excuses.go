@@ -130,7 +130,7 @@ func (v violation) disturbance(a *facts.Acquisition) string {
 	if timedOut(a) {
 		return fmt.Sprintf("a call of %s ended without an answer at %s", a.Client, v.At(lastCallEnd(a)))
 	}
-	return ""
+	return v.PartialLoss(a)
 }
 
 func (v violation) wasDisturbed(a *facts.Acquisition) bool { return v.disturbance(a) != "" }

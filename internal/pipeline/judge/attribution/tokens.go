@@ -2,6 +2,7 @@ package attribution
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -286,6 +287,27 @@ func (t *Trace) lostSecondKey(a *facts.Acquisition, x *stay, before int) (at int
 		}
 	}
 	return 0, false
+}
+
+// PartialLoss describes how a node lost one of the keys of a hold before its release, and kept another.
+// It returns "" if none did.
+func (t *Trace) PartialLoss(a *facts.Acquisition) string {
+	if !a.Held() || a.ReleaseIndex < 0 {
+		return ""
+	}
+	for _, loss := range t.within(t.losses, a.LeaseStart, a.ReleaseInvoked) {
+		gone := t.History.Events[loss].Server
+		var isOwn, hasOther bool
+		for _, i := range t.within(t.commands[link{a.Client, gone.Node}], a.LeaseStart, a.Done) {
+			if s := t.History.Events[i].Server; s.PTTL > 0 {
+				isOwn, hasOther = isOwn || s.Key == gone.Key, hasOther || s.Key != gone.Key
+			}
+		}
+		if isOwn && hasOther {
+			return fmt.Sprintf("%s lost one of %s's keys at %s", gone.Node, a.Client, t.At(t.timeOf(loss)))
+		}
+	}
+	return ""
 }
 
 // originOf returns the command that last set the expiry of an acquisition's token, and the stay on that primary.
