@@ -27,7 +27,7 @@ type Touch struct {
 	// before the event.
 	Written int64
 	// Sure is false if the trace may have missed something before the event, as around the
-	// restart of a real server. The event is then treated as having changed nothing.
+	// restart of a real server, or on a replica. The event is then treated as having changed nothing.
 	Sure bool
 	// Moved is how far the event moved the key's expiry, in milliseconds on the node's clock.
 	// It is 0 if the event created or removed the key.
@@ -136,6 +136,8 @@ type placeInfo struct {
 	ends  bool
 	there bool
 	steps []*Touch
+	// asked is the time of the latest client command among the steps.
+	asked int64
 }
 
 // placeInfos returns the summary of each server event's place, in event order, and the same
@@ -204,6 +206,7 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 		}
 		n.after(last, k.Noise)
 		n.inherit(last)
+		f.discountUnseen(&n, on)
 		if f.Slack() > 0 && f.Restarted(s.Node, last.T, t) {
 			n.Sure, n.Before, n.Moved = false, s.Owner, 0
 		}
@@ -214,6 +217,7 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 	at := &k.Touches[len(k.Touches)-1]
 	on.steps = append(on.steps, at)
 	if s.Client != "" {
+		on.asked = t
 		k.ByClient[s.Client] = append(k.ByClient[s.Client], at)
 	} else if !slices.Contains(pseudo, s.Cmd) {
 		k.anonymous++
@@ -243,6 +247,7 @@ func (s *Touch) after(last *Touch, noise int64) {
 	case s.Owner != last.Owner || s.PTTL == -2:
 	case s.PTTL == -1:
 		s.Moved = Never
+	case last.PTTL == 0 && now+s.PTTL < was: // a replica had kept the key beyond its expiry, and its clock went back
 	case now+s.PTTL-was > noise || was-(now+s.PTTL) > noise:
 		s.Moved = now + s.PTTL - was
 	}
@@ -273,7 +278,7 @@ func (s *Touch) inherit(last *Touch) {
 	case !last.Sure:
 		s.Maker = "" // the trace missed its creation
 	case last.Made():
-		if s.Maker = last.Client; s.Maker == "" {
+		if s.Maker = last.Client; s.Maker == "" || !last.Writes() {
 			s.Maker = OwnerOf(last.Owner)
 		}
 	}
@@ -281,7 +286,7 @@ func (s *Touch) inherit(last *Touch) {
 
 // Restarted reports whether a node was down or restarting at some time in [from, to].
 func (f *Facts) Restarted(node string, from, to int64) bool {
-	for _, x := range f.Faults {
+	for x := range f.FaultsNear(from, to) {
 		died := x.Fault == "kill" && slices.Contains(x.On, node) || x.Fault == "failover" && len(x.On) > 0 && x.On[0] == node
 		if died && x.Start <= to && from <= x.Stop {
 			return true
