@@ -104,3 +104,27 @@ func BenchmarkJudge(b *testing.B) {
 		})
 	}
 }
+
+// The trace of a real server reconnects after a restart, and may miss the rival's command and report the loss late.
+func TestALossThatARealServerReportsLate(t *testing.T) {
+	const ms = int64(time.Millisecond)
+	acquire := func(at int64, acq int, kind history.Type) history.Event {
+		op := history.Op{Process: acq, Client: fmt.Sprint("c", acq), F: history.Acquire, Type: kind, Lock: "a", Acq: acq}
+		return history.Event{T: at * ms, Op: &op}
+	}
+	for restart, want := range map[string]string{"restarts empty": "data-loss", "restarts with its data": ""} {
+		set := history.Server{Node: "n1", Clock: ms, Client: "c1", Cmd: "SET", Key: "a", Reply: "OK", Owner: "c1#1", PTTL: 1000}
+		kill := history.Nemesis{ID: 1, Fault: "kill", Phase: history.Start, On: []string{"n1"}, What: "n1 killed, " + restart}
+		h := &history.History{Header: history.Header{World: "process", Topology: "single", Nodes: 1, TTL: time.Second}}
+		h.Events = []history.Event{
+			acquire(0, 1, history.Invoke), {T: ms, Server: &set}, acquire(2, 1, history.OK), {T: 30 * ms, Nemesis: &kill},
+			acquire(100, 2, history.Invoke), acquire(110, 2, history.OK),
+			{T: 120 * ms, Nemesis: &history.Nemesis{ID: 1, Fault: "kill", Phase: history.Stop, On: []string{"n1"}}},
+		}
+		found := []checker.Found{{Kind: checker.Broken, Ops: []int{2, 5}}}
+		Classify(h, []checker.Result{{Name: checks.Exclusion, Violations: found}}, Setup{})
+		if found[0].Exemption != want {
+			t.Errorf("a node that %s: the overlap is %s by %q", restart, found[0].Severity, found[0].Exemption)
+		}
+	}
+}

@@ -54,7 +54,7 @@ func (t *Trace) isBlind() bool {
 
 func (t *Trace) lossesBetween(w window) Evidence {
 	e := Evidence{due: facts.Never, spare: facts.Never}
-	for _, i := range t.within(t.losses, w.from, w.to) {
+	for _, i := range t.within(t.losses, w.from, w.to+t.Slack()) {
 		node := t.History.Events[i].Server.Node
 		if !slices.ContainsFunc(e.Acts, func(a Act) bool { return a.Nodes[0] == node }) {
 			what := fmt.Sprintf("%s lost its keys at %s", node, t.At(t.timeOf(i)))

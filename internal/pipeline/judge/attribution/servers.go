@@ -201,6 +201,9 @@ func (t *Trace) castOf(a *facts.Acquisition, vote *stay) *facts.Touch {
 // missedVotes returns the evidence for a rival of which a real server's trace lacks votes.
 func (t *Trace) missedVotes(a, b *facts.Acquisition) Evidence {
 	if len(t.votes(a)) < t.Quorum() || len(t.votes(b)) < t.Quorum() {
+		if e := t.deprived(a, b.DoneIndex); e.Proves() {
+			return e
+		}
 		return t.lossesInHold(a, b.Done)
 	}
 	return Evidence{}

@@ -172,7 +172,7 @@ func (x absence) byServerAt(at int64) bool {
 func (t *Trace) fateOf(x *stay, before int) absence {
 	gone := x.gone
 	if gone == nil || gone.Index >= before {
-		return absence{node: x.stored.Node, fate: present}
+		return t.unreportedLoss(x, before)
 	}
 	set := t.lastSet(x, gone.Index)
 	result := absence{node: gone.Node, set: set.T, at: gone.T, due: t.due(set)}
@@ -198,6 +198,24 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 		result.fate = removed
 	}
 	return result
+}
+
+// unreportedLoss returns the fate of a token that the trace still shows before an event. The trace of a real server
+// reconnects after a restart, and may report a loss only after the node has answered other clients.
+func (t *Trace) unreportedLoss(x *stay, before int) absence {
+	node := x.stored.Node
+	if t.Slack() == 0 {
+		return absence{node: node, fate: present}
+	}
+	set, now := t.lastSet(x, before), t.timeOf(min(before, len(t.History.Events))-1)
+	cause := t.faultDuring(set.T, now, func(f *Fault) bool {
+		isReportedSoon := x.gone != nil && x.gone.T <= f.until+t.Slack() && t.isLoss(x)
+		return f.losesData() && f.affects(node) && f.Start >= set.T && (f.losesAllData() || isReportedSoon)
+	})
+	if cause == nil {
+		return absence{node: node, fate: present}
+	}
+	return absence{node: node, fate: lost, set: set.T, at: cause.Start, due: t.due(set)}
 }
 
 // stepAt returns the step of a node's clock that coincides with an expiry, or 0. The expiry may be reported with a
