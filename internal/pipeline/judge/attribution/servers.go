@@ -75,7 +75,8 @@ func (t *Trace) Servers(check string, v *checker.Found) Evidence {
 //	9.999   the key expires, since the clock is 1 ms ahead: c2 would have come a moment later anyway
 func (t *Trace) overlap(holds []*facts.Acquisition) Evidence {
 	e := t.admittedAny(holds)
-	if e.Proves() && e.spare < t.margin() && together(holds).To > e.due {
+	both := together(holds)
+	if e.Proves() && (both.From >= e.due || e.spare < t.margin() && both.To > e.due) {
 		return Evidence{Marginal: true}
 	}
 	if e.Implicates() || !t.renews() || t.History.Header.Has(impl.AbilityUntil) {
@@ -148,7 +149,7 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	case a.Key == "":
 		return t.lossesInHold(a, b.Done)
 	case b.Key == "":
-		return t.deprived(a, b.DoneIndex)
+		return t.deprived(a, t.grantOf(b))
 	}
 	var freed []absence
 	spare, isNeeded := int64(facts.Never), false
@@ -177,6 +178,17 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	return e
 }
 
+// grantOf returns the event at which the servers granted an acquire whose token is not known: the last command that
+// created a key, or else the answer.
+func (t *Trace) grantOf(a *facts.Acquisition) int {
+	for _, s := range slices.Backward(t.Keys.During(a)) {
+		if s.Made() {
+			return s.Index
+		}
+	}
+	return a.DoneIndex
+}
+
 // castOf returns the event at which a node gave a vote. A client may find its token from an earlier call, on a
 // promoted node for example, and take the lock by renewing it.
 func (t *Trace) castOf(a *facts.Acquisition, vote *stay) *facts.Touch {
@@ -189,6 +201,9 @@ func (t *Trace) castOf(a *facts.Acquisition, vote *stay) *facts.Touch {
 // missedVotes returns the evidence for a rival of which a real server's trace lacks votes.
 func (t *Trace) missedVotes(a, b *facts.Acquisition) Evidence {
 	if len(t.votes(a)) < t.Quorum() || len(t.votes(b)) < t.Quorum() {
+		if e := t.deprived(a, b.DoneIndex); e.Proves() {
+			return e
+		}
 		return t.lossesInHold(a, b.Done)
 	}
 	return Evidence{}
@@ -278,7 +293,7 @@ func (t *Trace) absences(a *facts.Acquisition, index int) (all []absence) {
 		}
 		return all
 	}
-	latest := t.originOf(a, index+1)
+	latest, set := t.originOf(a, index+1)
 	if s := t.History.Events[index].Server; s != nil && latest != nil && s.Key == a.Key {
 		if x := t.absenceOn(a, s.Node, index+1); x.fate != present && t.hasLapsed(a, index) {
 			return []absence{x}
@@ -289,7 +304,7 @@ func (t *Trace) absences(a *facts.Acquisition, index int) (all []absence) {
 	}
 	x := t.absenceOn(a, latest.stored.Node, index+1)
 	if x.fate == present && t.hasLapsed(a, index) {
-		x = t.handover("the new primary", latest, index+1)
+		x = t.handover("the new primary", set, index+1)
 	}
 	return []absence{x}
 }
@@ -319,7 +334,9 @@ func (t *Trace) evidenceOf(a *facts.Acquisition, all []absence) Evidence {
 
 // hitWith returns the node of an absence, and the others to which the same fault did the same.
 func (t *Trace) hitWith(x absence) []string {
-	cause := t.faultDuring(x.at-t.Slack(), x.at+t.Slack(), func(f *Fault) bool { return f.losesData() && f.affects(x.node) })
+	cause := t.faultDuring(x.at-t.Slack(), x.at+t.Slack(), func(f *Fault) bool {
+		return f.losesData() && f.affects(x.node)
+	})
 	if x.fate == expiredEarly {
 		cause = t.faultDuring(x.set, x.at+t.Slack(), func(f *Fault) bool {
 			return f.is(clock) && f.affects(x.node) && f.gain(x.set, x.at+t.Slack()) >= (x.due-x.at)/2
