@@ -100,7 +100,7 @@ func (r *procRun) assign(index int, name string) assignment {
 		Client: name, Index: index, Clients: cfg.Scenario.Clients, Lock: cmp.Or(cfg.Lock.File, cfg.Lock.Name),
 		TTL: cfg.TTL, Seed: cfg.Seed, Workload: cfg.Scenario.Workload, Mark: r.mark,
 		Await: triggersOf(cfg.Plan()),
-		Wait:  time.Duration(index) * cfg.Scenario.Workload.Stagger.Of(cfg.TTL),
+		Wait:  cfg.Scenario.Workload.StartOf(index, cfg.TTL),
 	}
 	at, known := r.world.Endpoints(name), map[string]string{}
 	for addr, n := range r.world.Announced() {

@@ -49,6 +49,7 @@ func (d *decoder) check(f *document) {
 	d.positive("/workload/call-timeout", w.CallTimeout)
 	d.positive("/workload/write-timeout", w.WriteTimeout)
 	d.checkWorkload(f)
+	d.checkClientWorkloads(f)
 	d.checkRandom(f)
 	for key, n := range map[string]int{
 		"acquires-before": f.Coverage.AcquiresBefore, "acquires-during": f.Coverage.AcquiresDuring,

@@ -77,6 +77,8 @@ type Job struct {
 	// asks for the call site of each command. Both are internal to that search.
 	Plan  string `json:"plan,omitempty"`
 	Sites bool   `json:"sites,omitempty"`
+	// Unchecked skips the checks, for a search that needs only the history. Such a job is never stored.
+	Unchecked bool `json:"unchecked,omitempty"`
 	// WallLimit is the wall-clock timeout of a simulated run. Zero means the default.
 	WallLimit time.Duration `json:"wall_limit_ns,omitempty"`
 	// Habits lists, one per line, the suspicions that the lock raises without any fault. They have

@@ -112,6 +112,11 @@ func (k Kit) runJob(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 	if k.sites != nil {
 		*k.sites = numberSites(res.Callers)
 	}
+	if j.Unchecked {
+		recorded := res.History
+		res.History = nil
+		return verdict.Of(cfg.WithDefaults(), res, Repeat(j)), recorded
+	}
 	saved := false
 	if dir != "" && res.History != nil {
 		err := store.SaveHistory(dir, res.History)

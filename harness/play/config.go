@@ -302,7 +302,11 @@ func jumpsClient(s nemesis.Step) bool {
 // Grace returns how long clients may take to finish their round after being told to stop.
 func (c Config) Grace() time.Duration {
 	w := c.Scenario.Workload
-	one := w.AcquireTimeout.Of(c.TTL) + w.Hold.Of(c.TTL) + 2*w.CallTimeout.Of(c.TTL) + w.WriteTimeout.Of(c.TTL) + c.TTL
+	hold := w.Hold.Of(c.TTL)
+	for _, own := range w.Clients {
+		hold = max(hold, own.Hold.Of(c.TTL))
+	}
+	one := w.AcquireTimeout.Of(c.TTL) + hold + 2*w.CallTimeout.Of(c.TTL) + w.WriteTimeout.Of(c.TTL) + c.TTL
 	more := time.Duration(len(w.Names()) - 1 + 2*(w.Deep()-1)) // further acquires, and work around inner sections
-	return one + more*(w.AcquireTimeout.Of(c.TTL)+w.Hold.Of(c.TTL)+w.CallTimeout.Of(c.TTL))
+	return one + more*(w.AcquireTimeout.Of(c.TTL)+hold+w.CallTimeout.Of(c.TTL))
 }

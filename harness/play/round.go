@@ -17,6 +17,8 @@ import (
 // actor is one thread of a client. It executes rounds in sequence.
 type actor struct {
 	*Client
+	// Workload is the client's, with its overrides applied.
+	Workload scenarios.Workload
 	// all is the number of threads in the run, and first is this thread's index.
 	all, first int
 	thread     *thread
@@ -24,6 +26,8 @@ type actor struct {
 	store      storage
 	rng        *rand.Rand
 	acqs       int
+	// rounds counts the rounds that have reached their work.
+	rounds int
 }
 
 // checks is how many times per TTL a working holder checks its lease.
@@ -32,9 +36,15 @@ const checks = 20
 func (a *actor) run(ctx context.Context) {
 	defer a.store.close()
 	ctx = cluster.WithThread(ctx, a.thread.number)
-	for !a.Stop() && !a.Draining() && ctx.Err() == nil {
+	for !a.Stop() && !a.Draining() && ctx.Err() == nil && !a.isFinished() {
 		a.round(ctx)
 	}
+}
+
+// isFinished reports whether the thread has executed all the rounds that the workload gives it.
+func (a *actor) isFinished() bool {
+	limit := a.Workload.Clients[a.Name].Rounds
+	return limit > 0 && a.rounds >= limit
 }
 
 // next returns an acquisition number that is unique in the run.
@@ -51,9 +61,11 @@ func (a *actor) round(ctx context.Context) {
 		a.rest(ctx, w.Retry)
 		return
 	}
-	a.section(ctx, held)
+	if a.section(ctx, held) {
+		a.rounds++
+	}
 	clean := a.releaseAll(ctx, held)
-	if a.Draining() {
+	if a.Draining() || a.isFinished() {
 		return
 	}
 	a.rest(ctx, w.Think)

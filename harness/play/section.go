@@ -14,36 +14,28 @@ import (
 // section executes the critical section of a round. It ends early if a lease is no longer valid. The
 // resource uses the fence of the scenario's first lock, whatever the order of acquisition, because
 // fences of different locks are not comparable.
-func (a *actor) section(ctx context.Context, held []*hold) {
+// It reports whether the work began, which a failed read prevents.
+func (a *actor) section(ctx context.Context, held []*hold) (began bool) {
 	main := held[slices.IndexFunc(held, func(h *hold) bool { return h.lock == a.locks[0] })]
-	switch {
-	case a.Workload.Kind == scenarios.Permits:
+	if a.Workload.Kind == scenarios.Permits {
 		if a.workNested(ctx, held, main, a.Workload.Deep()) {
 			main.note(history.Worked)
 		}
-	case main.mode == history.Reading:
-		if _, ok := a.read(ctx, main); ok && a.workNested(ctx, held, main, a.Workload.Deep()) {
-			main.note(history.Worked)
-			if valid(held) {
-				a.read(ctx, main)
-			}
-		}
-	default:
-		a.update(ctx, held, main)
+		return true
 	}
-}
-
-// update reads, works and writes.
-func (a *actor) update(ctx context.Context, held []*hold, main *hold) {
 	version, ok := a.read(ctx, main)
 	if !ok || !a.workNested(ctx, held, main, a.Workload.Deep()) {
-		return
+		return ok
 	}
 	main.note(history.Worked)
-	if !valid(held) {
-		return
+	switch {
+	case !valid(held):
+	case main.mode == history.Reading:
+		a.read(ctx, main)
+	default:
+		a.write(ctx, main, version)
 	}
-	a.write(ctx, main, version)
+	return true
 }
 
 // workNested works at every level of a reentered lock: before the inner section, and again after it,

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/system/wait"
 )
 
 // A lock's constructor may talk to its nodes, so a fault can strike it like any other call.
@@ -51,7 +52,8 @@ func (s *stage) Begin(strike func()) error {
 			defer s.running.Add(-1)
 			if s.build(lockContexts[i], m) {
 				// Clients start at distinct instants, even without a stagger.
-				time.Sleep(time.Duration(i)*(m.Workload.Stagger.Of(m.TTL)+time.Microsecond) + time.Microsecond)
+				start := m.Workload.StartOf(i, m.TTL) + time.Duration(i+1)*time.Microsecond
+				_ = wait.For(contexts[i], start) // Run returns at once if the run is over
 				m.Run(contexts[i])
 			}
 			if m.Draining() {
