@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/files/secret"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -24,6 +25,7 @@ type exploration struct {
 	format     string
 	topology   string
 	quiet      bool
+	within     withinFlags
 }
 
 // Limits of a fault search. Beyond them there are too many plans to run.
@@ -33,12 +35,7 @@ const (
 	maxDepth          = 2
 )
 
-func newExplore(io streams) *cobra.Command {
-	var x exploration
-	cmd := &cobra.Command{
-		Use:   "explore LOCK",
-		Short: "Test a lock with a longer fault search than that of gate",
-		Long: `Executes a few short runs without faults, lists their injection points (each command
+const exploreHelp = `Executes a few short runs without faults, lists their injection points (each command
 on each node, each step of each client), and then injects each kind of fault at each
 point: lost and delayed requests and replies, canceled contexts, paused clients, and
 stalled, restarted or flushed nodes. Plans with the same fault, length, call site and
@@ -49,28 +46,42 @@ saved as a scenario, with a command that reproduces it.
 With --faults 2, the search continues until --budget expires with pairs of faults,
 each of which the lock tolerates on its own.
 
+With --within, it answers another question: is the lock safe within your bounds? The
+file gives your TTL, your longest work and your largest faults; --ttl, --nodes, --faults
+and --topology override it. The answer has the fewest faults that do harm, a scenario
+that shows it, and the value at which each bound changes the answer.
+
 Exit codes: 0 nothing found, 10 failure found, 11 a run was inconclusive, 12 the search
 did not start or finish. Failures that no lock on this topology can avoid are listed
-but do not affect the exit code.`,
+but do not affect the exit code; with --within, every harm counts.`
+
+func newExplore(io streams) *cobra.Command {
+	var x exploration
+	cmd := &cobra.Command{
+		Use:   "explore LOCK",
+		Short: "Test a lock with a longer fault search than that of gate",
+		Long:  exploreHelp,
 		Example: `  holdfast explore basic
   holdfast explore basic --exhaustive --drawn 5000
   holdfast explore basic --topology sentinel
   holdfast explore redlock --nodes 5 --format markdown
-  holdfast explore reference --faults 2 --budget 10m`,
-		Args: oneArg("lock"),
+  holdfast explore reference --faults 2 --budget 10m
+  holdfast explore redlock --within example
+  holdfast explore --print-bounds > bounds.yaml
+  holdfast explore redlock --within bounds.yaml --ttl 15s`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if x.within.printExample {
+				return nil
+			}
+			return oneArg("lock")(cmd, args)
+		},
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return io.deps.Names, cobra.ShellCompDirectiveNoFileComp
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			x.Lock, x.Directed = io.deps.One(args[0]), true
-			if err := x.validate(cmd, io.deps); err != nil {
-				return err
-			}
-			return exploreLock(cmd.Context(), io, x)
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return x.run(cmd, io, args) },
 	}
 	f := cmd.Flags()
-	f.IntVar(&x.Depth, "faults", 1, "faults per planned run: 1, or 2 to also try pairs")
+	f.IntVar(&x.Depth, "faults", 1, "faults per planned run: 1, or 2 to also try pairs; with --within, 0 to 6")
 	f.IntVar(&x.Depth, "depth", 1, "the same as --faults")
 	hideFlags(cmd, "depth")
 	failOnFlag(cmd, (*string)(&x.FailOn), "limit")
@@ -86,12 +97,32 @@ but do not affect the exit code.`,
 	f.StringVar(&x.Out, "out", "runs", `directory to store failing fault plans in; "" stores nothing`)
 	f.StringVar(&x.format, "format", "text", "output format: text, json or markdown")
 	f.BoolVar(&x.quiet, "quiet", false, "print only the final result, without progress")
+	x.within.add(cmd)
 	complete(cmd, "format", formatNames)
 	return cmd
 }
 
-func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
-	const try = "holdfast explore --help"
+func (x *exploration) run(cmd *cobra.Command, io streams, args []string) error {
+	if x.within.printExample {
+		_, err := io.out.Write(bounds.Example())
+		return err
+	}
+	x.Lock, x.Directed = io.deps.One(args[0]), true
+	if cmd.Flags().Changed("within") {
+		b, err := x.loadBounds(cmd, io.deps)
+		if err != nil {
+			return err
+		}
+		return exploreWithin(cmd.Context(), io, *x, b)
+	}
+	if err := x.validate(cmd, io.deps); err != nil {
+		return err
+	}
+	return exploreLock(cmd.Context(), io, *x)
+}
+
+// validateLock checks the lock and its deployment.
+func (x *exploration) validateLock(cmd *cobra.Command, d *dependencies) error {
 	e, ok := d.Find(x.Lock)
 	switch {
 	case !ok:
@@ -106,7 +137,15 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	if x.topology != "" && e.Quorum {
 		return usage("holdfast explore "+x.Lock, "--topology does not apply to %s, which needs independent nodes", x.Lock)
 	}
-	if err := cmp.Or(notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn))); err != nil {
+	return nil
+}
+
+func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
+	const try = "holdfast explore --help"
+	if x.within.quick {
+		return usage("holdfast explore "+x.Lock+" --within example --quick", "--quick requires --within")
+	}
+	if err := cmp.Or(x.validateLock(cmd, d), notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn))); err != nil {
 		return err
 	}
 	if !slices.Contains(formatNames(), x.format) {

@@ -1,0 +1,118 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// withinFlags are the flags of explore that only a search within bounds has.
+type withinFlags struct {
+	file         string
+	quick        bool
+	printExample bool
+}
+
+func (f *withinFlags) add(cmd *cobra.Command) {
+	fl := cmd.Flags()
+	fl.StringVar(&f.file, "within", "", `file with your bounds, or "example": search only within them, and print their limits`)
+	fl.BoolVar(&f.quick, "quick", false, "with --within, print only the verdict, without limits and other locks")
+	fl.BoolVar(&f.printExample, "print-bounds", false, "print the example of a file for --within, and exit")
+}
+
+// loadBounds checks the flags of a search within bounds, and returns the bounds with the overrides of the flags.
+func (x *exploration) loadBounds(cmd *cobra.Command, d *dependencies) (b bounds.Bounds, err error) {
+	const try = "holdfast explore --help"
+	flags := cmd.Flags()
+	for _, name := range []string{"fail-on", "budget", "exhaustive", "drawn", "clients", "params"} {
+		if flags.Changed(name) {
+			return b, usage(try, "--%s does not apply to a search with --within", name)
+		}
+	}
+	if err := cmp.Or(notEmpty(cmd, "within"), notZero(cmd, "ttl"), x.validateLock(cmd, d)); err != nil {
+		return b, err
+	}
+	if formats := []string{"text", "json"}; !slices.Contains(formats, x.format) {
+		return b, unknownWord("format", x.format, formats, try)
+	}
+	if b, err = bounds.Load(x.within.file); err != nil {
+		return b, usage("holdfast explore --print-bounds", "%v", err)
+	}
+	b.TTL, b.Topology = cmp.Or(x.TTL, b.TTL), cmp.Or(cluster.Topology(x.topology), b.Topology)
+	if flags.Changed("nodes") {
+		b.Nodes = x.Nodes
+	}
+	if flags.Changed("faults") || flags.Changed("depth") {
+		b.AtOnce = x.Depth
+	}
+	if err := b.Validate(); err != nil {
+		return b, usage(try, "%v", err)
+	}
+	return b, ensureOutputDir("--out", x.Out)
+}
+
+// searchesWithin creates the searches of one command, which share their workers and their progress.
+type searchesWithin struct {
+	deps   *dependencies
+	runner runs.Runner
+	job    store.Job
+	bar    *progress
+}
+
+// of returns the search for a lock, or nil if the program does not have it.
+func (s searchesWithin) of(lock string) *bounds.Search {
+	spec, ok := s.deps.Find(lock)
+	if !ok {
+		return nil
+	}
+	s.job.Lock = lock
+	search := bounds.New(bounds.NewLock(spec, s.runner, s.job))
+	search.Progress = s.bar.step
+	return search
+}
+
+func exploreWithin(ctx context.Context, io streams, x exploration, b bounds.Bounds) error {
+	defer context.AfterFunc(ctx, func() {
+		fmt.Fprintln(io.err, "\nholdfast: interrupted: printing the answer so far"+interruptAgainHint)
+	})()
+	searches := searchesWithin{
+		deps: io.deps, runner: runs.Runner{Kit: io.deps.kit, Child: io.deps.child, Crew: &runs.Crew{}},
+		job: store.Job{Seed: x.Seed, Server: x.Server}, bar: newExploreProgress(io.err, x.Lock, x.quiet),
+	}
+	defer searches.runner.Crew.End()
+	search := searches.of(x.Lock)
+	result := search.Verdict(ctx, b)
+	if !x.within.quick && result.Verdict != bounds.Unknown {
+		if isSlow := time.Since(searches.bar.began) > pipeAfter; isSlow && !x.quiet {
+			searches.bar.above("holdfast: " + result.Headline() + " The limits follow; Ctrl-C prints the answer so far.")
+		}
+		search.AddLimits(ctx, result)
+		for _, name := range bounds.Comparable() {
+			if other := searches.of(name); other != nil && name != x.Lock {
+				result.AddOther(ctx, other, b)
+			}
+		}
+	}
+	searches.bar.end()
+	var unsaved error
+	if x.Out != "" {
+		unsaved = result.Save(x.Out)
+	}
+	var err error
+	if x.format == "json" {
+		err = reports.WriteJSON(io.out, result)
+	} else {
+		_, err = fmt.Fprint(io.out, result.Text())
+	}
+	return finalError(io, cmp.Or(err, unsaved), result.ExitCode())
+}

@@ -1,0 +1,202 @@
+package bounds
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/nemesis"
+)
+
+// hasPoint reports whether the run without faults has the point of a placement. It may lack it after a
+// bound has changed: short work has no renewal.
+func (t *timeline) hasPoint(at placement) bool {
+	switch at.point {
+	case atVote:
+		return t.vote != nil
+	case beforeRenewal, atRenewal, afterRenewal:
+		return len(t.renewals) > 0
+	case atCleanup:
+		return at.index < len(t.earlier)
+	}
+	return true
+}
+
+// trigger returns the trigger of a point.
+func (s script) trigger(at placement) nemesis.Trigger {
+	calm := s.calm
+	after := func(t nemesis.Trigger, d time.Duration) nemesis.Trigger {
+		t.After = span(max(d, 0))
+		return t
+	}
+	switch at.point {
+	case atVote:
+		return calm.vote.trigger
+	case afterVote:
+		if calm.vote != nil && !s.portable && calm.granted-calm.vote.at > sameMoment {
+			return after(calm.vote.trigger, time.Millisecond)
+		}
+	case beforeRenewal:
+		return after(calm.atGrant, calm.renewals[0].at-calm.granted-sameMoment)
+	case atRenewal:
+		return calm.renewals[0].trigger
+	case afterRenewal:
+		if s.portable {
+			return after(calm.atGrant, calm.renewals[0].at-calm.granted+sameMoment)
+		}
+		return after(calm.renewals[0].trigger, time.Millisecond)
+	case atWrite:
+		return calm.atWrite
+	case inWork:
+		return after(calm.atGrant, s.bounds.TTL*time.Duration(at.index)/(2*phases))
+	}
+	return calm.atGrant
+}
+
+// stepsOf returns the steps that inject a fault.
+func (s script) stepsOf(f sizedFault) nemesis.Plan {
+	step := nemesis.Step{When: s.trigger(f.placement), For: span(f.size)}
+	switch f.fault {
+	case FaultLateMessage:
+		step = s.lateMessage(f)
+	case FaultPause:
+		step.Fault = nemesis.Pause{Client: holder}
+	case FaultClockStep:
+		step.Fault, step.For = nemesis.Clock{Node: s.targets(f), Jump: span(max(f.size, time.Millisecond))}, nemesis.Span{}
+	case FaultCutOff:
+		step.Fault = s.cutFromServers(holder, f.resets)
+	case FaultCrash:
+		data := dataAfterCrash[s.bounds.Crash.AOF]
+		if s.portable && data == cluster.Fsynced {
+			data = cluster.Lose
+		}
+		step.Fault = nemesis.Kill{Node: s.targets(f), Data: data}
+	case FaultFailover:
+		return s.failover(f)
+	}
+	return nemesis.Plan{step}
+}
+
+func (s script) cutFromServers(client string, resets bool) nemesis.Fault {
+	if resets {
+		return cut(client, []string{"nodes"}, cluster.Reset)
+	}
+	return cut(client, []string{"nodes"}, cluster.Drop)
+}
+
+// targets returns the nodes that step or crash. If two pivots must lose their votes, different faults
+// take different ones: a late clean-up takes n1, and a step n2.
+func (s script) targets(f sizedFault) []string {
+	b, pivots := s.bounds, s.pivots()
+	switch {
+	case f.onReplicas:
+		return nodeNames(2, min(1+b.ClockStep.Nodes, s.nodes))
+	case f.fault == FaultClockStep && s.topology.Replicates():
+		return nodeNames(1, min(b.ClockStep.Nodes, s.nodes))
+	case f.fault == FaultClockStep:
+		return nodeNames(max(pivots-b.ClockStep.Nodes, 0)+1, pivots)
+	case s.setup != freeLock && b.Crash.Nodes < pivots:
+		return nodeNames(2, 2)
+	}
+	return nodeNames(1, min(b.Crash.Nodes, pivots))
+}
+
+// lateMessage delays one message. Real servers can delay only a link, which does the same while the
+// link carries one message.
+func (s script) lateMessage(f sizedFault) nemesis.Step {
+	delay := nemesis.Delay{From: []string{holder}, To: []string{cluster.Resource}, Direction: nemesis.Requests, By: span(f.size)}
+	c, deed := s.calm.vote, cluster.DelayReply
+	switch f.point {
+	case atWrite:
+		return nemesis.Step{When: s.calm.atWrite, Fault: delay}
+	case beforeRenewal:
+		c, deed = &s.calm.renewals[0], cluster.DelayRequest
+	case atRenewal:
+		c = &s.calm.renewals[0]
+	case atCleanup:
+		c, deed = &s.calm.earlier[f.index], cluster.DelayRequest
+	}
+	if s.portable && deed == cluster.DelayRequest && c.call != (nemesis.Trigger{}) {
+		delay.To = []string{c.node}
+		return nemesis.Step{When: c.call, Fault: delay, For: span(min(f.size/2, quickRetry))}
+	}
+	return nemesis.Step{Fault: nemesis.Strike{
+		Client: holder, Node: c.node, Command: c.name, Nth: c.nth, Deed: deed, By: span(f.size),
+	}}
+}
+
+// failover lets the replicas lag throughout, and fails the primary with what they have not received.
+func (s script) failover(f sizedFault) nemesis.Plan {
+	when, primary, replicas := s.trigger(f.placement), nodeNames(1, 1), nodeNames(2, s.nodes)
+	steps := nemesis.Plan{
+		{Fault: nemesis.Delay{From: primary, To: replicas, Direction: nemesis.Requests, By: span(f.size)}},
+		{When: when, Fault: nemesis.Cut{From: primary, To: replicas}},
+		{When: when, Fault: nemesis.Failover{}},
+	}
+	if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {
+		steps = append(steps, nemesis.Step{When: when, Fault: s.cutFromServers("clients", true), For: span(down)})
+	}
+	return steps
+}
+
+// downtime returns how long servers stay down, given the least time.
+func (s script) downtime(at placement, least time.Duration) time.Duration {
+	if !at.untilExpiry {
+		return least
+	}
+	lease := s.bounds.TTL
+	for _, f := range s.faults {
+		if f.fault == FaultClockStep {
+			lease -= f.size
+		}
+	}
+	return max(least, seconds(lease.Seconds()/(1+s.bounds.ClockRate)))
+}
+
+// describe returns one phrase for a fault.
+func (s script) describe(f sizedFault) string {
+	size := text.Duration(f.size.Round(time.Millisecond))
+	where := map[point]string{
+		atVote: "before it reads a vote", afterVote: "after the vote", atGrant: "at the grant",
+		beforeRenewal: "just before a renewal", atRenewal: "during a renewal", afterRenewal: "after a renewal",
+		atWrite: "just before its write", inWork: "during its work",
+	}[f.point]
+	switch f.fault {
+	case FaultPause:
+		return fmt.Sprintf("the holder pauses for %s %s", size, where)
+	case FaultClockStep:
+		return fmt.Sprintf("the clock of %s steps by %s %s", strings.Join(s.targets(f), " and "), size, where)
+	case FaultCutOff:
+		return fmt.Sprintf("the holder is cut off from the nodes for %s %s", size, where)
+	case FaultCrash:
+		return fmt.Sprintf("a crash of %s %s, for %s (aof: %s)", strings.Join(s.targets(f), " and "), where, size, s.bounds.Crash.AOF)
+	case FaultFailover:
+		phrase := fmt.Sprintf("a failover %s, to a replica that lags by %s", where, size)
+		if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {
+			phrase += ", with no primary for " + text.Duration(down.Round(time.Millisecond))
+		}
+		return phrase
+	}
+	message := map[point]string{
+		atVote: "the reply to a vote", beforeRenewal: "a renewal", atRenewal: "the reply to a renewal",
+		atWrite: "the holder's write", atCleanup: "a request from before the hold",
+	}[f.point]
+	return fmt.Sprintf("%s arrives %s late", message, size)
+}
+
+// describeSetup returns the circumstances of the hold that are not faults.
+func (s script) describeSetup() string {
+	parts := []string{"the holder works for " + text.Duration(s.work.Round(time.Millisecond))}
+	if s.voters() > s.quorum() {
+		parts = append(parts, fmt.Sprintf("with only %d of the %d votes", s.quorum(), s.voters()))
+	}
+	switch s.setup {
+	case afterRefusal:
+		parts = append(parts, "after a refused attempt")
+	case afterOwnHold:
+		parts = append(parts, "right after an earlier hold")
+	}
+	return strings.Join(parts, " ")
+}

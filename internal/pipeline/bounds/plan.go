@@ -1,0 +1,175 @@
+package bounds
+
+import (
+	"slices"
+	"time"
+)
+
+// setup is what precedes the hold. With several nodes the hold always has a bare majority, which is not a
+// fault: contention alone produces it.
+type setup int
+
+const (
+	freeLock setup = iota
+	// afterRefusal and afterOwnHold supply a clean-up that can arrive late, within the hold.
+	afterRefusal
+	afterOwnHold
+)
+
+// point is a moment of the hold. It is resolved by a run without faults, so that a plan stays
+// meaningful when a bound changes.
+type point int
+
+const (
+	atVote        point = iota // the pivot has voted, and the reply is unread
+	afterVote                  // the reply has left
+	atGrant                    // the acquire returns
+	beforeRenewal              // just before the first renewal
+	atRenewal                  // the pivot has executed it, and the reply is unread
+	afterRenewal
+	atWrite   // the holder has checked its lease for the last time
+	atCleanup // a command from before the hold
+	inWork    // a phase of the work, for a lock whose renewals cannot be seen
+)
+
+// phases is the number of points of the kind inWork. They divide half a TTL.
+const phases = 8
+
+// maxCleanups limits the commands from before the hold that are delayed. A waiter repeats the same few.
+const maxCleanups = 4
+
+// placement is where and how one fault strikes. Its size comes from the bounds.
+type placement struct {
+	fault Fault
+	point point
+	// index selects one of several points of the kinds atCleanup and inWork.
+	index int
+	// justInTime shortens the fault to the longest that the acquire survives. A longer one makes the
+	// client discard its vote, and may do less harm.
+	justInTime bool
+	// resets makes a cut refuse connections, so that calls fail at once and do not time out.
+	resets bool
+	// untilExpiry keeps nodes down until the lease is over, which no renewal can prevent.
+	untilExpiry bool
+	// onReplicas steps the clocks of the replicas, not of the primary.
+	onReplicas bool
+}
+
+// plan is a set-up with faults of different kinds.
+type plan struct {
+	setup      setup
+	placements []placement
+}
+
+func (p plan) has(fault Fault) bool {
+	return slices.ContainsFunc(p.placements, func(at placement) bool { return at.fault == fault })
+}
+
+// delaysWrite reports whether a fault strikes between the holder's last check and its write.
+func (p plan) delaysWrite() bool {
+	return slices.ContainsFunc(p.placements, func(at placement) bool { return at.point == atWrite })
+}
+
+// faults lists the kinds of fault that the bounds allow.
+func (b Bounds) faults() []Fault {
+	var faults []Fault
+	for _, f := range []Fault{FaultLateMessage, FaultPause, FaultClockStep, FaultCutOff, FaultCrash, FaultFailover} {
+		if b.size(f) > 0 || f == FaultCrash && b.Crash.Nodes > 0 {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
+// size returns the bound of a fault. That of a crash is its least downtime.
+func (b Bounds) size(f Fault) time.Duration {
+	return map[Fault]time.Duration{
+		FaultLateMessage: b.LateMessage, FaultPause: b.Pause, FaultClockStep: b.ClockStep.By, FaultCutOff: b.CutOff,
+		FaultCrash: b.Crash.DownAtLeast, FaultFailover: b.Failover.Lag,
+	}[f]
+}
+
+// placementsOf lists where a kind of fault may strike in a hold, the most harmful places first. It omits
+// those that another dominates: a pause in the middle of the work adds nothing, because the work is a
+// timer, and a late read does no more than a late write.
+func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
+	var all []placement
+	add := func(isPossible bool, placements ...placement) {
+		for _, at := range placements {
+			if at.fault = fault; isPossible {
+				all = append(all, at)
+			}
+		}
+	}
+	hasVote, renews := calm.vote != nil, len(calm.renewals) > 0
+	mayRenew := renews || !hasVote
+	switch fault {
+	case FaultPause:
+		add(true, placement{point: atWrite})
+		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal})
+		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
+	case FaultLateMessage:
+		add(true, placement{point: atWrite})
+		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal})
+		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
+	case FaultClockStep:
+		add(true, placement{point: atGrant})
+		add(renews, placement{point: afterRenewal})
+		add(d.topology.Replicates(), placement{point: atGrant, onReplicas: true})
+	case FaultCutOff:
+		add(renews, placement{point: beforeRenewal}, placement{point: beforeRenewal, resets: true})
+		add(renews, placement{point: atRenewal})
+		add(true, placement{point: atGrant, resets: true})
+		add(hasVote, placement{point: atVote}, placement{point: atVote, resets: true})
+		add(hasVote, placement{point: atVote, resets: true, justInTime: true})
+	case FaultCrash:
+		add(true, placement{point: afterVote})
+		add(mayRenew, placement{point: afterVote, untilExpiry: true})
+		add(renews, placement{point: beforeRenewal})
+	case FaultFailover:
+		add(true, placement{point: atGrant}, placement{point: atGrant, justInTime: true})
+		add(mayRenew, placement{point: atGrant, untilExpiry: true})
+		add(renews, placement{point: afterRenewal})
+	}
+	for i := range phases {
+		add(!hasVote && (fault == FaultPause || fault == FaultCutOff), placement{point: inWork, index: i})
+	}
+	return all
+}
+
+// plansOf lists every plan of a set-up with exactly n faults. calm is that set-up's run without faults.
+func plansOf(su setup, n int, b Bounds, calm *timeline, d deployment) []plan {
+	var plans []plan
+	var extend func(chosen []placement, faults []Fault)
+	extend = func(chosen []placement, faults []Fault) {
+		if len(chosen) == n {
+			plans = append(plans, plan{setup: su, placements: slices.Clone(chosen)})
+			return
+		}
+		for i, fault := range faults {
+			for _, at := range placementsOf(fault, calm, d) {
+				if isCompatible(su, chosen, at) {
+					extend(append(chosen, at), faults[i+1:])
+				}
+			}
+		}
+	}
+	if su == freeLock {
+		extend(nil, b.faults())
+		return plans
+	}
+	for i := range min(len(calm.earlier), maxCleanups) {
+		late := placement{fault: FaultLateMessage, point: atCleanup, index: i}
+		extend([]placement{late}, b.faults()[1:]) // the late message is the first kind
+	}
+	return plans
+}
+
+// isCompatible reports whether a placement can add anything to those already chosen.
+func isCompatible(su setup, chosen []placement, at placement) bool {
+	if at.point != atVote {
+		return true
+	}
+	// Two faults at the vote overlap, and one would move the grant at which a late clean-up is aimed.
+	return su == freeLock && !slices.ContainsFunc(chosen, func(other placement) bool { return other.point == atVote })
+}

@@ -1,0 +1,210 @@
+package bounds
+
+import (
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+// The holder is the victim of the faults. The opener, if there is one, holds the lock briefly before it.
+// The rival is the last client.
+const (
+	holder    = "c1"
+	opener    = "c2"
+	firstNode = "n1"
+)
+
+const (
+	// briefHold is the work of the opener and the rival.
+	briefHold = 40 * time.Millisecond
+	// quickRetry is the retry of a client that must get the lock soon after it is free.
+	quickRetry = 20 * time.Millisecond
+	// diskTime separates two holds so that the first release is on disk, even with the jitter of a wait.
+	diskTime = 2 * time.Second
+)
+
+var dataAfterCrash = map[string]cluster.Data{"always": cluster.Keep, "everysec": cluster.Fsynced, "none": cluster.Lose}
+
+// script is a plan with every size and moment resolved.
+type script struct {
+	deployment
+	bounds Bounds
+	setup  setup
+	// isFenced reports whether the resource checks tokens that the lock has.
+	isFenced bool
+	// silence is how long the minority stays silent before it refuses the holder, or 0 for ever.
+	silence time.Duration
+	work    time.Duration
+	faults  []sizedFault
+	// calm is the set-up's run without faults. It is nil if there are no faults.
+	calm *timeline
+
+	// rival is when the rival arrives, or 0 for a run without one. It asks once, unless it polls.
+	rival time.Duration
+	polls bool
+	// length is 0 if the end of the hold is not known yet.
+	length time.Duration
+	// portable uses only faults and triggers that real servers support, where there are such.
+	portable bool
+}
+
+type sizedFault struct {
+	placement
+	size time.Duration
+}
+
+func span(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
+
+// nodeNames returns the names of the nodes from one number to another.
+func nodeNames(from, to int) []string {
+	var names []string
+	for i := from; i <= to; i++ {
+		names = append(names, cluster.NodeName(i))
+	}
+	return names
+}
+
+func (s script) hasOpener() bool { return s.setup == afterRefusal || s.isFenced }
+
+// hasEarlierHold reports whether the holder has held the lock before. On several nodes it has, because a
+// partition costs more time on connections that are open.
+func (s script) hasEarlierHold() bool {
+	return s.setup == afterOwnHold || s.setup == freeLock && s.voters() > 1
+}
+
+func (s script) rivalName() string {
+	if s.hasOpener() {
+		return cluster.ClientName(3)
+	}
+	return cluster.ClientName(2)
+}
+
+// timeout outlasts every wait that the faults can cause.
+func (s script) timeout() time.Duration {
+	timeout := s.bounds.TTL + 10*time.Second
+	for _, f := range s.faults {
+		timeout += f.size
+	}
+	return timeout.Round(time.Second)
+}
+
+func (s script) scenario(lock string) *scenarios.Scenario {
+	length := s.length
+	if length == 0 {
+		length = s.timeout() + diskTime // enough to be granted the lock; a round in progress is completed
+	}
+	workload := s.workload()
+	steps := s.setupSteps()
+	for _, f := range s.faults {
+		steps = append(steps, s.stepsOf(f)...)
+	}
+	return &scenarios.Scenario{
+		Name: "within-bounds", About: "One hold under faults that the bounds allow.",
+		Clients: len(workload.Clients), Locks: []string{lock},
+		Topology: map[string]cluster.Topology{scenarios.Default: s.topology},
+		Nodes:    map[cluster.Topology]int{s.topology: s.nodes},
+		Workload: workload, Length: span(length), Nemesis: steps,
+		Final: scenarios.Final{Wait: nemesis.TTLs(2)}, Expect: scenarios.Expect{},
+	}
+}
+
+func (s script) workload() scenarios.Workload {
+	timeout := span(s.timeout())
+	w := scenarios.Workload{
+		Kind: scenarios.Update, Resource: scenarios.Plain, Hold: span(briefHold), Think: span(time.Millisecond),
+		Retry: span(quickRetry), AcquireTimeout: timeout, CallTimeout: timeout, WriteTimeout: timeout,
+		Clients: map[string]scenarios.ClientWorkload{},
+	}
+	if s.isFenced {
+		w.Resource = scenarios.Guarded
+	}
+	var start time.Duration
+	if s.hasOpener() {
+		w.Clients[opener] = scenarios.ClientWorkload{Start: new(span(0)), Rounds: 1}
+		start = 4 * briefHold
+	}
+	own := scenarios.ClientWorkload{Rounds: 1, Hold: span(s.work)}
+	switch s.setup {
+	case afterRefusal:
+		start = briefHold / 2
+	case freeLock:
+		own.Retry = span(10 * quickRetry)
+	}
+	if s.hasEarlierHold() {
+		// The first hold outlasts the window, so the second gets the whole work.
+		first := min(400*time.Millisecond, s.bounds.TTL/2)
+		w.Windows = []scenarios.Window{{Client: holder, To: span(start + first), Hold: span(first)}}
+		own.Rounds = 2
+		if s.setup == freeLock {
+			own.Think = span(diskTime)
+		}
+	}
+	own.Start = new(span(start))
+	w.Clients[holder] = own
+	if s.rival > 0 {
+		rival := scenarios.ClientWorkload{Start: new(span(s.rival)), Rounds: 1}
+		if !s.polls {
+			rival.Retry = span(s.length)
+		}
+		w.Clients[s.rivalName()] = rival
+	}
+	return w
+}
+
+func cut(client string, nodes []string, mode cluster.CutMode) nemesis.Fault {
+	return nemesis.Cut{From: []string{client}, To: nodes, Mode: mode}
+}
+
+// atAcquire fires when the holder first asks for the hold that is tested.
+func (s script) atAcquire() nemesis.Trigger {
+	if s.hasEarlierHold() {
+		return nemesis.Trigger{Op: history.Acquire, Type: history.Invoke, Client: holder, Nth: 2}
+	}
+	return nemesis.Trigger{}
+}
+
+// setupSteps returns the steps that do not count as faults.
+func (s script) setupSteps() nemesis.Plan {
+	var steps nemesis.Plan
+	if rate := s.bounds.ClockRate; rate > 0 {
+		steps = append(steps, nemesis.Step{Fault: nemesis.Clock{Node: []string{"nodes"}, Rate: 1 + rate}})
+	}
+	if s.voters() <= s.quorum() {
+		return steps
+	}
+	switch {
+	case s.setup == afterOwnHold && s.portable:
+		steps = append(steps, nemesis.Step{Fault: cut(holder, nodeNames(1, 1), cluster.Reset), For: span(4*briefHold + quickRetry)})
+	case s.setup == afterOwnHold: // the first hold lacks n1's vote, so the second can get it before the release arrives
+		steps = append(steps, nemesis.Step{Fault: nemesis.Strike{Client: holder, Node: firstNode, Deed: cluster.LoseRequest}})
+	case s.setup == freeLock && s.isFenced:
+		steps = append(steps, s.unequalCounters()...)
+	}
+	minority, when := nodeNames(s.quorum()+1, s.nodes), s.atAcquire()
+	steps = append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Drop), For: span(s.silence)})
+	if s.silence > 0 {
+		if refusal := span(s.silence + time.Microsecond); s.hasEarlierHold() {
+			when.After = refusal
+		} else {
+			when.At = refusal
+		}
+		steps = append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Reset)})
+	}
+	return steps
+}
+
+// unequalCounters gives each hold another majority. A fence fails only if two holders get the same token,
+// and tokens from a counter on each node repeat only if the counters differ.
+func (s script) unequalCounters() nemesis.Plan {
+	steps := nemesis.Plan{{Fault: cut(opener, nodeNames(1, 1), cluster.Reset)}}
+	if others := nodeNames(s.pivots()+1, s.quorum()); s.rival > 0 && len(others) > 0 {
+		steps = append(steps, nemesis.Step{Fault: cut(s.rivalName(), others, cluster.Reset)})
+	}
+	if s.pivots() == 2 {
+		steps = append(steps, nemesis.Step{Fault: cut(holder, nodeNames(2, 2), cluster.Reset), For: span(diskTime / 2)})
+	}
+	return steps
+}

@@ -1,0 +1,253 @@
+package bounds
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/nemesis"
+)
+
+// sameMoment is the time within which events count as simultaneous: a few round trips.
+const sameMoment = 5 * time.Millisecond
+
+// timeline is what a history shows of the holder's last hold. A time is zero if its event did not happen.
+type timeline struct {
+	// asked is the first acquire of the hold, and began the start of its work.
+	asked, granted, began time.Duration
+	// wrote is when the write reached the resource.
+	wrote time.Duration
+	// believed is the end of the holder's belief, and released the call of its release.
+	believed, released time.Duration
+	// atGrant and atWrite fire at those events.
+	atGrant, atWrite nemesis.Trigger
+	hasFence         bool
+
+	// earlier are the holder's commands on n1 before its last vote: those of an earlier hold's release, or
+	// of refused attempts.
+	earlier []command
+	// vote is its last command on the last pivot before the grant. renewals are those during the hold.
+	vote     *command
+	renewals []command
+	// keptVote reports whether the grant rests on the first vote that the pivot gave, with its first expiry.
+	keptVote bool
+	// hasLease reports whether the pivot had a key at the grant that expires within about one TTL.
+	hasLease bool
+	// openings are the moments of the hold at which a node dropped a key, or servers came back.
+	openings []time.Duration
+}
+
+// command is one command of the holder on a node.
+type command struct {
+	at         time.Duration
+	node, name string
+	// nth counts the commands of that name, as a strike does.
+	nth int
+	// trigger fires when the node has executed the command.
+	trigger nemesis.Trigger
+	// call fires at the call that sent the command. It is zero unless the command followed at once.
+	call nemesis.Trigger
+}
+
+// timelineReader builds a timeline from the events of a history, in their order.
+type timelineReader struct {
+	timeline
+	pivot string
+	ttl   time.Duration
+
+	ops      map[nemesis.Trigger]int
+	commands map[string]int
+	last     *command
+	call     nemesis.Trigger
+	calledAt time.Duration
+	// sent has the holder's commands on n1 since its last grant.
+	sent []command
+	// exists has the keys of all nodes, and expiries the first expiry of each key that the hold set on the pivot.
+	exists   map[[2]string]bool
+	expiries map[string]time.Duration
+	// until is the end of validity that the holder was last given.
+	until time.Duration
+}
+
+func readTimeline(h *history.History, pivot string) *timeline {
+	r := &timelineReader{
+		pivot: pivot, ttl: h.Header.TTL, ops: map[nemesis.Trigger]int{}, commands: map[string]int{},
+		exists: map[[2]string]bool{}, expiries: map[string]time.Duration{},
+	}
+	for _, ev := range h.Events {
+		at := time.Duration(ev.T)
+		switch {
+		case ev.Op != nil && ev.Op.Client == holder:
+			r.readOp(at, ev.Op)
+		case ev.Server != nil:
+			r.readKey(at, ev.Server)
+			r.readCommand(ev)
+		case ev.Nemesis != nil && restoresService(ev.Nemesis):
+			r.open(at)
+		case ev.Resource != nil && ev.Resource.Client == holder && ev.Resource.F == history.Write:
+			r.wrote = at
+		}
+	}
+	return &r.timeline
+}
+
+// restoresService reports whether a rival may be served from this event on.
+func restoresService(n *history.Nemesis) bool {
+	return n.Phase == history.Stop && slices.Contains([]string{"kill", "cut", history.Promotion}, n.Fault)
+}
+
+func (r *timelineReader) isHolding() bool { return r.granted > 0 && r.released == 0 }
+
+func (r *timelineReader) readOp(at time.Duration, op *history.Op) {
+	trigger := nemesis.Trigger{Op: op.F, Type: op.Type, Client: holder}
+	r.ops[trigger]++
+	trigger.Nth = r.ops[trigger]
+	if op.Type == history.Invoke {
+		r.call, r.calledAt = trigger, at
+	}
+	switch {
+	case op.F == history.Acquire && op.Type == history.Invoke && (r.asked == 0 || r.released > 0):
+		r.timeline = timeline{asked: at, keptVote: true}
+		r.until = 0
+		clear(r.expiries)
+	case op.F == history.Acquire && op.Type == history.OK:
+		r.readGrant(at, trigger)
+		r.hasFence = op.Fence != nil
+	case op.F == history.Read && op.Type == history.OK:
+		r.began = at
+	case op.F == history.Lost, op.F == history.Abandon:
+		r.endBelief(at)
+	case op.F == history.Release && op.Type == history.Invoke:
+		r.endBelief(at)
+		r.released = at
+	}
+	if op.Until != nil {
+		r.until = time.Duration(*op.Until)
+	}
+}
+
+func (r *timelineReader) readGrant(at time.Duration, trigger nemesis.Trigger) {
+	r.granted, r.atGrant = at, trigger
+	// The write is counted in advance, because a holder that gives up does not make it.
+	r.atWrite = nemesis.Trigger{Op: history.Write, Type: history.Invoke, Client: holder}
+	r.atWrite.Nth = r.ops[r.atWrite] + 1
+	r.earlier, r.sent = r.sent[:max(len(r.sent)-1, 0)], nil
+	if len(r.openings) > 0 { // nothing can overlap with the hold before it begins
+		r.openings = []time.Duration{at}
+	}
+}
+
+func (r *timelineReader) endBelief(at time.Duration) {
+	if r.believed > 0 {
+		return
+	}
+	r.believed = at
+	if r.until > 0 {
+		r.believed = min(at, r.until)
+	}
+}
+
+// readKey follows the keys of all nodes.
+func (r *timelineReader) readKey(at time.Duration, ev *history.Server) {
+	const missing = -2
+	key := [2]string{ev.Node, ev.Key}
+	isDropped := r.exists[key] && ev.PTTL == missing
+	r.exists[key] = ev.PTTL != missing
+	if isDropped || ev.Cmd == history.Promoted {
+		r.open(at)
+	}
+	if ev.Node != r.pivot || r.asked == 0 || r.granted > 0 {
+		return
+	}
+	left := time.Duration(ev.PTTL) * time.Millisecond
+	expiry := time.Duration(ev.Clock) + left
+	switch first, isSet := r.expiries[ev.Key]; {
+	case isSet && (isDropped || left > 0 && (expiry-first).Abs() > 2*sameMoment):
+		r.keptVote = false
+	case !isSet && left > 0 && ev.Client == holder:
+		r.expiries[ev.Key] = expiry
+		r.hasLease = r.hasLease || left <= r.ttl+sameMoment
+	}
+}
+
+// open records a moment at which a rival may get in. Of several simultaneous ones it keeps the last.
+func (r *timelineReader) open(at time.Duration) {
+	if r.asked == 0 || r.released > 0 {
+		return
+	}
+	if n := len(r.openings); n > 0 && at-r.openings[n-1] < sameMoment {
+		r.openings = r.openings[:n-1]
+	}
+	r.openings = append(r.openings, at)
+}
+
+// readCommand numbers the holder's commands as strikes and triggers count them.
+func (r *timelineReader) readCommand(ev history.Event) {
+	s, at := ev.Server, time.Duration(ev.T)
+	if s.Client != holder {
+		return
+	}
+	trigger := nemesis.Trigger{Command: nemesis.AnyCommand, Node: s.Node, Client: holder}
+	hasEffect := trigger.Matches(ev)
+	if hasEffect {
+		r.ops[trigger]++
+	}
+	if r.last != nil && r.last.at == at && r.last.node == s.Node && r.last.name == s.Cmd {
+		return // another key of the same command
+	}
+	r.commands[s.Node+s.Cmd]++
+	trigger.Nth = r.ops[trigger]
+	c := command{at: at, node: s.Node, name: s.Cmd, nth: r.commands[s.Node+s.Cmd], trigger: trigger}
+	r.last = &c
+	if at-r.calledAt < sameMoment && !r.isHolding() {
+		c.call = r.call
+	}
+	if !hasEffect {
+		return
+	}
+	if s.Node == firstNode && !r.isHolding() {
+		r.sent = append(r.sent, c)
+	}
+	switch {
+	case s.Node != r.pivot:
+	case r.isHolding():
+		r.renewals = append(r.renewals, c)
+	case r.granted == 0:
+		r.vote = &c
+	}
+}
+
+// shorterWork returns the amounts of work below the present one that may do more harm, because they end
+// just in time: before the holder gives up, or when its lease is oldest.
+func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
+	if t.began == 0 {
+		return nil
+	}
+	var ends []time.Duration
+	if t.wrote == 0 {
+		ends = append(ends, t.believed-time.Millisecond)
+	}
+	if isWriteLate && len(t.renewals) > 0 {
+		// A renewal leaves the client up to a few round trips before a node executes it.
+		ends = append(ends, t.renewals[0].at-sameMoment, t.endOfLongestGap()-sameMoment)
+	}
+	var work []time.Duration
+	for _, end := range ends {
+		if w := (end - t.began).Truncate(time.Microsecond); w > 0 && !slices.Contains(work, w) {
+			work = append(work, w)
+		}
+	}
+	return work
+}
+
+// endOfLongestGap returns the time of the renewal that follows the longest time without one.
+func (t *timeline) endOfLongestGap() time.Duration {
+	previous, longest, end := t.granted, time.Duration(0), t.renewals[0].at
+	for _, renewal := range t.renewals {
+		if gap := renewal.at - previous; gap > longest+sameMoment {
+			longest, end = gap, renewal.at
+		}
+		previous = renewal.at
+	}
+	return end
+}
