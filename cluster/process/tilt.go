@@ -2,6 +2,7 @@ package process
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -25,20 +26,27 @@ func (u *missedFailover) set(why string) {
 	u.why = why
 }
 
-// Unattended returns the reason why the sentinels did not replace a primary that they found down, or ""
-// if no failover was missed. Such a run is no evidence about the lock.
+// Unattended returns the reason why the sentinels did not replace a primary that they found down, or
+// names a replica that was not promoted on request. It is "" if no failover was missed. Such a run is no
+// evidence about the lock.
 func (w *World) Unattended() string {
+	for _, name := range w.nodeNames {
+		if w.nodes[name].deposing.Load() {
+			return fmt.Sprintf("failover (%s was not promoted)", name)
+		}
+	}
 	w.tilted.mu.Lock()
 	defer w.tilted.mu.Unlock()
 	return w.tilted.why
 }
 
-// watchSentinels polls for missed failovers until the world is closed.
+// watchSentinels polls for missed failovers, and for those that the trace has not seen, until the world is closed.
 func (w *World) watchSentinels() {
 	for wait.For(w.ctx, tiltEvery) == nil {
 		d := w.admin()
 		d.Up = w.answeringNow
 		ctx, cancel := context.WithTimeout(w.ctx, time.Second)
+		w.followSentinels(ctx)
 		if why := d.MissedFailover(ctx); why != "" {
 			w.tilted.set(why)
 		}
