@@ -14,8 +14,8 @@ const reach = 4
 // maxRounds is the number of harmful plans after which a limit counts as not converging.
 const maxRounds = 12
 
-// A rival needs some time to get in and to read, about this much on each node. Harm that it misses by
-// so little is still possible for a faster one, so a limit keeps that distance.
+// A rival needs about this long on each node to get in and to read. Where near misses cannot be seen, a
+// limit keeps that distance.
 const rivalTimePerNode = 3 * time.Millisecond
 
 // grain is the unit to which a limit is rounded.
@@ -50,9 +50,14 @@ func (s *Search) AddLimits(ctx context.Context, r *Result, dimensions ...Dimensi
 // shrink if the bounds are unsafe, and how far it may grow if not.
 func (s *Search) Limit(ctx context.Context, b Bounds, harm Harm, d Dimension) Limit {
 	l := limitSearch{Search: s, harm: harm, dimension: d}
-	var where deployment
-	where, l.bounds = s.lock.deploy(b)
-	l.allowance = l.unit(time.Duration(where.voters()) * rivalTimePerNode)
+	_, l.bounds = s.lock.deploy(b)
+	switch sc, calm, err := s.calm(ctx, b, freeLock); {
+	case err != nil: // the search reports it
+	case !calm.hasLease:
+		l.allowance = l.unit(precision)
+	case !sc.seesNearMisses(calm, harm):
+		l.allowance = l.unit(time.Duration(sc.voters()) * rivalTimePerNode)
+	}
 	limit := Limit{Bound: d, Yours: l.bounds.Get(d)}
 	var err error
 	if limit.Status, limit.Value, err = l.run(ctx); err != nil {
@@ -87,6 +92,8 @@ func (l limitSearch) ends() (mildest, harshest float64) {
 		return 0, max(1, yours)
 	case TTL:
 		return most, max(min(1, yours/reach), l.lock.Spec.MinHold.Seconds(), min(yours, MinTTL.Seconds()))
+	case Work:
+		return precision.Seconds(), most
 	case CrashDowntime, FailoverDowntime:
 		return most, 0
 	}
@@ -139,14 +146,15 @@ func (l limitSearch) narrow(ctx context.Context, p plan, harmful, mild float64, 
 			return "", 0, err
 		}
 		limit := l.roundToward(harmless, mild)
+		if limit == mild && !isMildHarmless { // within the precision, no value helps
+			return LimitNone, mild, nil
+		}
 		found, err := l.findHarmAt(ctx, limit)
 		switch {
 		case err != nil:
 			return "", 0, err
 		case found == nil:
 			return LimitFound, limit, nil
-		case limit == mild:
-			return LimitNone, mild, nil
 		}
 		p, harmful = found.plan, limit
 	}

@@ -89,6 +89,7 @@ func (l Lock) deploy(b Bounds) (deployment, Bounds) {
 	if l.Spec.FixedTTL > 0 {
 		b.TTL = l.Spec.FixedTTL
 	}
+	b.Work = max(b.Work, precision) // no rival gets in during a shorter hold, although a faster one would
 	return d, b
 }
 

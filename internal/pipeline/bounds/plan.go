@@ -127,7 +127,7 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 		add(mayRenew, placement{point: afterVote, untilExpiry: true})
 		add(renews, placement{point: beforeRenewal})
 	case FaultFailover:
-		add(true, placement{point: atGrant}, placement{point: atGrant, justInTime: true})
+		add(true, placement{point: atGrant}, placement{point: afterVote}, placement{point: atGrant, justInTime: true})
 		add(mayRenew, placement{point: atGrant, untilExpiry: true})
 		add(renews, placement{point: afterRenewal})
 	}

@@ -70,7 +70,8 @@ type Witness struct {
 	// Setup describes what precedes the hold, if it matters. Steps has one phrase for each fault.
 	Setup string   `json:"setup,omitempty"`
 	Steps []string `json:"steps"`
-	// Summary is the check's description of the harm.
+	// Outcome states when the rival gets in, and Summary is the check's description of the harm.
+	Outcome string `json:"outcome"`
 	Summary string `json:"summary"`
 	// Scenario is the text of a scenario file that shows the harm with the TTL of the bounds.
 	Scenario string `json:"scenario"`

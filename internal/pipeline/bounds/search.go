@@ -1,13 +1,11 @@
 package bounds
 
 import (
+	"cmp"
 	"context"
-	"errors"
+	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // Search answers questions about one lock. It remembers its runs, so related questions are cheap. It
@@ -31,11 +29,13 @@ func (s *Search) Runs() int { return s.runs }
 // minutes to fail.
 const maxFailures = 3
 
-// findHarm returns a run that does the harm with the fewest faults, or nil. Fewer faults are never
-// skipped, because one more can prevent harm. A run that fails is an error unless another shows harm.
+// findHarm returns a run that does the harm with the fewest faults, or else a near miss, or nil. Fewer
+// faults are never skipped, because one more can prevent harm. A run that fails is an error unless
+// another shows harm.
 func (s *Search) findHarm(ctx context.Context, b Bounds, harm Harm) (*evidence, error) {
 	d, b := s.lock.deploy(b)
 	var failures []error
+	var nearMiss *evidence
 	for n := 0; n <= min(b.AtOnce, len(b.faults())); n++ {
 		setups := []setup{freeLock}
 		if n > 0 && b.LateMessage > 0 {
@@ -48,9 +48,10 @@ func (s *Search) findHarm(ctx context.Context, b Bounds, harm Harm) (*evidence, 
 			}
 			for _, p := range plansOf(su, n, b, calm, d) {
 				found, err := s.try(ctx, b, p, harm)
-				if found != nil {
+				if found.isHarm() {
 					return found, nil
 				}
+				nearMiss = cmp.Or(nearMiss, found)
 				if err != nil {
 					failures = append(failures, err)
 				}
@@ -63,12 +64,22 @@ func (s *Search) findHarm(ctx context.Context, b Bounds, harm Harm) (*evidence, 
 	if len(failures) > 0 {
 		return nil, failures[0]
 	}
-	return nil, nil
+	return nearMiss, nil
+}
+
+// decide is findHarm, with a near miss as an error.
+func (s *Search) decide(ctx context.Context, b Bounds, harm Harm) (*evidence, error) {
+	found, err := s.findHarm(ctx, b, harm)
+	if found != nil && !found.isHarm() {
+		return nil, fmt.Errorf("the bounds are too close to the limit: the lock is free %v before a hold ends, "+
+			"which no rival was fast enough to use", justAfter(found.missedBy))
+	}
+	return found, err
 }
 
 // Harmful reports whether the search finds a harm within the bounds. An error means that this is unknown.
 func (s *Search) Harmful(ctx context.Context, b Bounds, harm Harm) (bool, error) {
-	found, err := s.findHarm(ctx, b, harm)
+	found, err := s.decide(ctx, b, harm)
 	return found != nil, err
 }
 
@@ -81,7 +92,7 @@ func (s *Search) Verdict(ctx context.Context, b Bounds) *Result {
 	before := s.runs
 	for _, harm := range b.Harms {
 		a := Answer{Harm: harm, Verdict: NoHarmFound}
-		found, err := s.findHarm(ctx, b, harm)
+		found, err := s.decide(ctx, b, harm)
 		if found != nil {
 			a.Verdict = Unsafe
 			a.Witness, err = s.witness(ctx, found, harm)
@@ -127,6 +138,9 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 	if asked.TTL != b.TTL {
 		r.Assumptions = append(r.Assumptions, "the lock has its fixed TTL of "+TTL.Format(b.Get(TTL)))
 	}
+	if asked.Work != b.Work {
+		r.Assumptions = append(r.Assumptions, fmt.Sprintf("the work takes %v, the least that the search resolves", b.Work))
+	}
 	sc, calm, err := s.calm(ctx, b, freeLock)
 	if err != nil {
 		return
@@ -137,38 +151,4 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 	if calm.vote == nil {
 		r.NotTried = append(r.NotTried, "faults at single commands, which the trace of this lock does not show")
 	}
-}
-
-// witness describes a harmful run. It prefers a scenario that real servers can run, with a rival that
-// keeps asking, because real time does not repeat to the millisecond.
-func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witness, error) {
-	sc, summary := found.script, found.summary
-	for _, portable := range []bool{true, false} {
-		robust := found.script
-		robust.portable, robust.polls = portable, true
-		if shown, isShown := s.observe(ctx, robust).harms[harm]; isShown {
-			sc, summary = robust, shown
-			break
-		}
-	}
-	w := &Witness{Faults: []Fault{}, Steps: []string{}, Setup: sc.describeSetup(), Summary: summary}
-	for _, f := range sc.faults {
-		w.Faults, w.Steps = append(w.Faults, f.fault), append(w.Steps, sc.describe(f))
-	}
-	scenario := sc.scenario(s.lock.Job.Lock)
-	scenario.Name = string(harm)
-	scenario.About = capitalize(strings.Join(append([]string{w.Setup}, w.Steps...), "; ")) + "."
-	w.Portable = len(scenario.Nemesis.Missing(portableAbilities)) == 0
-	encoded, err := scenarios.Encode(scenario)
-	if err != nil {
-		return nil, errors.Join(errors.New("the scenario of a harmful run cannot be written"), err)
-	}
-	w.Scenario = string(encoded)
-	return w, nil
-}
-
-// portableAbilities are the abilities that a search uses and real servers have.
-var portableAbilities = []cluster.Ability{
-	cluster.CanPauseClient, cluster.CanCut, cluster.CanDelay, cluster.CanJumpClock, cluster.CanRateClock,
-	cluster.CanKill, cluster.CanRestartKept, cluster.CanPromote,
 }

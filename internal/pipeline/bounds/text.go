@@ -108,6 +108,7 @@ func (r *Result) writeAnswers(b *strings.Builder) {
 		for _, step := range w.Steps {
 			fmt.Fprintln(b, "  -", step)
 		}
+		fmt.Fprintf(b, "%s.\n", capitalize(w.Outcome))
 	}
 	var reasons []string
 	for _, a := range r.Answers {

@@ -1,9 +1,11 @@
 package bounds
 
 import (
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
@@ -34,7 +36,15 @@ type timeline struct {
 	// hasLease reports whether the pivot had a key at the grant that expires within about one TTL.
 	hasLease bool
 	// openings are the moments of the hold at which a node dropped a key, or servers came back.
-	openings []time.Duration
+	openings []opening
+	// rivalGranted is the last grant of another client.
+	rivalGranted time.Duration
+}
+
+type opening struct {
+	at time.Duration
+	// isFree reports whether a majority of the nodes then had no key with an expiry.
+	isFree bool
 }
 
 // command is one command of the holder on a node.
@@ -52,6 +62,7 @@ type command struct {
 // timelineReader builds a timeline from the events of a history, in their order.
 type timelineReader struct {
 	timeline
+	deployment
 	pivot string
 	ttl   time.Duration
 
@@ -62,23 +73,27 @@ type timelineReader struct {
 	calledAt time.Duration
 	// sent has the holder's commands on n1 since its last grant.
 	sent []command
-	// exists has the keys of all nodes, and expiries the first expiry of each key that the hold set on the pivot.
-	exists   map[[2]string]bool
+	// keys has the PTTL of each key that exists, by node.
+	keys map[string]map[string]int64
+	// expiries has the first expiry of each key that the hold has set on the pivot.
 	expiries map[string]time.Duration
 	// until is the end of validity that the holder was last given.
 	until time.Duration
 }
 
-func readTimeline(h *history.History, pivot string) *timeline {
+func readTimeline(h *history.History, d deployment) *timeline {
 	r := &timelineReader{
-		pivot: pivot, ttl: h.Header.TTL, ops: map[nemesis.Trigger]int{}, commands: map[string]int{},
-		exists: map[[2]string]bool{}, expiries: map[string]time.Duration{},
+		deployment: d, pivot: cluster.NodeName(d.pivots()), ttl: h.Header.TTL,
+		ops: map[nemesis.Trigger]int{}, commands: map[string]int{},
+		keys: map[string]map[string]int64{}, expiries: map[string]time.Duration{},
 	}
 	for _, ev := range h.Events {
 		at := time.Duration(ev.T)
 		switch {
 		case ev.Op != nil && ev.Op.Client == holder:
 			r.readOp(at, ev.Op)
+		case ev.Op != nil && ev.Op.F == history.Acquire && ev.Op.Type == history.OK:
+			r.rivalGranted = at
 		case ev.Server != nil:
 			r.readKey(at, ev.Server)
 			r.readCommand(ev)
@@ -133,7 +148,7 @@ func (r *timelineReader) readGrant(at time.Duration, trigger nemesis.Trigger) {
 	r.atWrite.Nth = r.ops[r.atWrite] + 1
 	r.earlier, r.sent = r.sent[:max(len(r.sent)-1, 0)], nil
 	if len(r.openings) > 0 { // nothing can overlap with the hold before it begins
-		r.openings = []time.Duration{at}
+		r.openings = []opening{{at: at, isFree: r.isFree()}}
 	}
 }
 
@@ -150,9 +165,14 @@ func (r *timelineReader) endBelief(at time.Duration) {
 // readKey follows the keys of all nodes.
 func (r *timelineReader) readKey(at time.Duration, ev *history.Server) {
 	const missing = -2
-	key := [2]string{ev.Node, ev.Key}
-	isDropped := r.exists[key] && ev.PTTL == missing
-	r.exists[key] = ev.PTTL != missing
+	if r.keys[ev.Node] == nil {
+		r.keys[ev.Node] = map[string]int64{}
+	}
+	_, existed := r.keys[ev.Node][ev.Key]
+	isDropped := existed && ev.PTTL == missing
+	if r.keys[ev.Node][ev.Key] = ev.PTTL; ev.PTTL == missing {
+		delete(r.keys[ev.Node], ev.Key)
+	}
 	if isDropped || ev.Cmd == history.Promoted {
 		r.open(at)
 	}
@@ -175,10 +195,20 @@ func (r *timelineReader) open(at time.Duration) {
 	if r.asked == 0 || r.released > 0 {
 		return
 	}
-	if n := len(r.openings); n > 0 && at-r.openings[n-1] < sameMoment {
+	if n := len(r.openings); n > 0 && at-r.openings[n-1].at < sameMoment {
 		r.openings = r.openings[:n-1]
 	}
-	r.openings = append(r.openings, at)
+	r.openings = append(r.openings, opening{at: at, isFree: r.isFree()})
+}
+
+func (r *timelineReader) isFree() bool {
+	leased := 0
+	for _, keys := range r.keys {
+		if slices.ContainsFunc(slices.Collect(maps.Values(keys)), func(pttl int64) bool { return pttl >= 0 }) {
+			leased++
+		}
+	}
+	return r.hasLease && r.nodes-leased >= r.quorum()
 }
 
 // readCommand numbers the holder's commands as strikes and triggers count them.
@@ -225,7 +255,7 @@ func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
 	}
 	var ends []time.Duration
 	if t.wrote == 0 {
-		ends = append(ends, t.believed-time.Millisecond)
+		ends = append(ends, t.believed-time.Microsecond)
 	}
 	if isWriteLate && len(t.renewals) > 0 {
 		// A renewal leaves the client up to a few round trips before a node executes it.
@@ -233,7 +263,7 @@ func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
 	}
 	var work []time.Duration
 	for _, end := range ends {
-		if w := (end - t.began).Truncate(time.Microsecond); w > 0 && !slices.Contains(work, w) {
+		if w := (end - t.began).Truncate(time.Millisecond); w > 0 && !slices.Contains(work, w) {
 			work = append(work, w)
 		}
 	}

@@ -21,6 +21,9 @@ var checkOf = map[Harm]string{TwoHolders: checks.Exclusion, LostUpdate: checks.U
 // resolution is the precision of a bisection.
 const resolution = 4 * time.Millisecond
 
+// precision is the longest time that a rival is expected to need to get the lock and read.
+const precision = 30 * time.Millisecond
+
 var errNeverGranted = errors.New("the holder never got the lock, although nothing but a minority of the nodes had failed")
 
 // observation is what one run has shown.
@@ -31,12 +34,16 @@ type observation struct {
 	err   error
 }
 
-// evidence is a run that shows a harm.
+// evidence is a run that shows a harm, or a near miss.
 type evidence struct {
-	plan    plan
-	script  script
-	summary string
+	plan   plan
+	script script
+	// missedBy is set if the lock was free for only this long before the hold ended, and the rival was
+	// too slow. It must connect first, so a faster one may still do harm.
+	missedBy time.Duration
 }
+
+func (e *evidence) isHarm() bool { return e != nil && e.missedBy == 0 }
 
 // observe runs a script, unless the same scenario has been run before.
 func (s *Search) observe(ctx context.Context, sc script) observation {
@@ -71,7 +78,7 @@ func (s *Search) execute(ctx context.Context, sc script, scenario *scenarios.Sce
 	if err != nil {
 		return observation{err: fmt.Errorf("a run failed: %w", err)}
 	}
-	o := observation{timeline: readTimeline(h, cluster.NodeName(sc.pivots()))}
+	o := observation{timeline: readTimeline(h, sc.deployment)}
 	if sc.hasEarlierHold() && o.atGrant.Nth < 2 { // the hold that is tested was never granted
 		o.timeline = &timeline{}
 	}
@@ -240,6 +247,7 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 	}
 	// Less work can reveal a further edge: a holder that no longer gives up may now miss a renewal.
 	const maxAmounts = 5
+	var nearMiss *evidence
 	amounts := []time.Duration{sc.work}
 	for i := 0; i < min(len(amounts), maxAmounts); i++ {
 		sc.work = amounts[i]
@@ -247,20 +255,20 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 		if alone.err != nil {
 			return nil, alone.err
 		}
-		if found, err := s.challenge(ctx, sc, alone.timeline, harm); found != nil || err != nil {
-			if found != nil {
-				found.plan = p
-			}
+		found, err := s.challenge(ctx, sc, alone.timeline, harm)
+		if found != nil {
+			found.plan, nearMiss = p, found
+		}
+		if found.isHarm() || err != nil {
 			return found, err
 		}
 		for _, work := range alone.shorterWork(p.delaysWrite()) {
-			isNear := func(tried time.Duration) bool { return (tried - work).Abs() < time.Millisecond/2 }
-			if work < sc.work && !slices.ContainsFunc(amounts, isNear) {
+			if work < sc.work && !slices.Contains(amounts, work) {
 				amounts = append(amounts, work)
 			}
 		}
 	}
-	return nil, nil
+	return nearMiss, nil
 }
 
 // challenge repeats a hold with a rival that arrives at each moment at which it may get in.
@@ -276,14 +284,26 @@ func (s *Search) challenge(ctx context.Context, sc script, alone *timeline, harm
 	for _, arrival := range sc.arrivals(alone, deadline) {
 		sc.rival, sc.polls = arrival.at, arrival.polls
 		o := s.observe(ctx, sc)
-		if summary, isShown := o.harms[harm]; isShown {
-			return &evidence{script: sc, summary: summary}, nil
+		if o.harms[harm] != "" {
+			return &evidence{script: sc}, nil
 		}
 		if o.err != nil {
 			return nil, o.err
 		}
 	}
+	first := slices.IndexFunc(alone.openings, func(o opening) bool { return o.isFree })
+	if first >= 0 && sc.seesNearMisses(alone, harm) {
+		if left := deadline - alone.openings[first].at; left > 0 && left < precision {
+			return &evidence{script: sc, missedBy: left}, nil
+		}
+	}
 	return nil, nil
+}
+
+// seesNearMisses reports whether the trace shows when a harm becomes possible. Behind a fence, a free lock
+// does not mean a lost update.
+func (s script) seesNearMisses(t *timeline, harm Harm) bool {
+	return t.hasLease && (harm == TwoHolders || !s.isFenced)
 }
 
 // arrival is when a rival first asks, and whether it keeps asking.
@@ -296,12 +316,12 @@ type arrival struct {
 func (s script) arrivals(alone *timeline, deadline time.Duration) []arrival {
 	var all []arrival
 	for _, opening := range alone.openings {
-		if opening < deadline {
-			all = append(all, arrival{at: opening + time.Millisecond})
+		if opening.at < deadline {
+			all = append(all, arrival{at: justAfter(opening.at)})
 		}
 	}
 	if len(s.faults) == 0 { // a lock may admit a rival although it has its keys
-		all = append(all, arrival{at: alone.asked}, arrival{at: alone.granted + time.Millisecond})
+		all = append(all, arrival{at: alone.asked}, arrival{at: justAfter(alone.granted)})
 	}
 	// The trace does not show every opening: a lock may keep its expiry in a value, or have no keys, a client
 	// may take time to find a server again, and a real server reports an expiry late. A lock that is lost
@@ -311,7 +331,9 @@ func (s script) arrivals(alone *timeline, deadline time.Duration) []arrival {
 	})
 	if !alone.hasLease || changesServers || len(s.faults) == 0 || s.topology == cluster.Sentinel {
 		const lead = 10 * quickRetry
-		all = append(all, arrival{at: max(deadline-lead, alone.granted), polls: true})
+		all = append(all, arrival{at: justAfter(max(deadline-lead, alone.granted)), polls: true})
 	}
 	return all
 }
+
+func justAfter(t time.Duration) time.Duration { return t.Truncate(time.Millisecond) + time.Millisecond }
