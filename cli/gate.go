@@ -73,6 +73,9 @@ a baseline finding that no longer occurs is reported. Runs are never retried.
 The suite is read from --config, or from holdfast.yaml if it exists. Without a
 file, the built-in suite "standard" is used: ` + standard + `
 
+An item of a suite file with within: and margin: fails if the lock does harm within
+bounds that are harsher by that margin, whatever --fail-on and the baseline say.
+
 --shard 2/5 runs the second of five shards; holdfast merge combines their results.
 Existing output files are deleted before the run, so a gate that cannot start leaves
 no stale results, and --run-id distinguishes the results of different CI runs.
@@ -190,6 +193,7 @@ func (f *gateFlags) gate(cmd *cobra.Command, d *dependencies) (gate.Gate, error)
 	read := []string{s.File, f.baseline}
 	for _, e := range s.Entries {
 		read = append(read, ownScenarios(e.Scenarios)...)
+		read = append(read, e.Within)
 	}
 	return g, f.resultOutputs.checkNotInput(cmd, read...)
 }

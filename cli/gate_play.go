@@ -66,12 +66,17 @@ func warnOfCheckpoint(io streams, err error) {
 	}
 }
 
-// estimateSearches returns about how many runs the fault searches among the jobs will take.
+// marginRuns is about how many runs a margin takes if it passes.
+const marginRuns = 50
+
+// estimateSearches returns about how many runs the searches among the jobs will take.
 func estimateSearches(g gate.Gate, jobs []gate.Job) int {
 	estimate := len(g.Saved.First)
 	for _, j := range jobs {
 		switch {
 		case !j.Search:
+		case j.IsMargin():
+			estimate += marginRuns
 		case g.Suite.Quick:
 			estimate += 2 * auto.QuickRuns // with its directed plans
 		case !g.Saved.Only:

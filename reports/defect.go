@@ -42,10 +42,16 @@ func severityLabel(s checks.Severity) string { return strings.ToUpper(Printable(
 
 // defect prints a defect in full: what happened, the fix, and last the names that scripts and baselines use.
 func (p *page) defect(d judge.Defect) {
-	p.heading(severityLabel(d.Severity), d.Title)
+	label := severityLabel(d.Severity)
+	if isMarginDefect(d) {
+		label = marginLabel
+	}
+	p.heading(label, d.Title)
 	p.evidence(d, "  Invariant: ")
 	names := violationNames(d)
 	switch cause := d.Violation.Cause; {
+	case isMarginDefect(d):
+		names += " " + scenarioList(d)
 	case d.Check != judge.InvariantCheck: // an application has no scenarios
 		names += " in " + scenarioList(d)
 	case cause != "" && cause != d.Kind:
@@ -68,7 +74,7 @@ func (p *page) evidence(d judge.Defect, label string) {
 		p.add(label + Printable(strings.TrimSuffix(l, "\n")))
 		label = strings.Repeat(" ", len(label))
 	}
-	if d.Severity != checks.Limit || d.Check == judge.InvariantCheck {
+	if d.Severity != checks.Limit || d.Check == judge.InvariantCheck || isMarginDefect(d) {
 		p.schedule(d.Violation.Schedule)
 	}
 	if s := d.Violation.Shown; s != nil && s.Tried != "" && d.Severity != checks.Limit {
@@ -132,6 +138,9 @@ func scenarioName(name string) string {
 	const search = "the fault search"
 	if fault, ok := strings.CutPrefix(name, judge.SearchPrefix); ok {
 		return search + " (" + fault + ")"
+	}
+	if file, ok := strings.CutPrefix(name, judge.MarginPrefix); ok {
+		return "within " + file
 	}
 	if name == judge.SearchName {
 		return search

@@ -93,11 +93,11 @@ var severityNouns = map[checks.Severity]string{checks.Bug: "bug", checks.Availab
 
 // defectCounts returns, for example, "1 bug, 2 design limits".
 func (g *Gate) defectCounts() string {
-	var parts []string
+	parts := g.usedUpMargins()
 	for _, s := range checks.Severities() {
 		n, known := 0, 0
 		for _, d := range g.Defects {
-			if d.Severity == s {
+			if d.Severity == s && !isMarginDefect(d) {
 				n++
 				if d.State == judge.Known {
 					known++

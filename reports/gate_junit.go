@@ -121,6 +121,9 @@ func caseName(c *Case) string {
 	if c.TTLNanos != 0 {
 		s += ", TTL " + time.Duration(c.TTLNanos).String()
 	}
+	if c.Margin != nil {
+		s += ", margin " + judge.Percent(c.Margin.Required)
+	}
 	return line(fmt.Sprintf("%s, seed %d", s, c.Seed))
 }
 
@@ -174,6 +177,9 @@ func junitOutput(c *Case, defects []judge.Defect, inconclusive string) *junitTex
 	}
 	for _, d := range c.Suspicions() {
 		lines = append(lines, suspicionLines(d)...)
+	}
+	if sentence := describeMargin(c); sentence != "" {
+		lines = append(lines, line(sentence))
 	}
 	for _, reason := range append([]string{inconclusive}, c.Omitted...) {
 		if reason != "" {

@@ -34,7 +34,7 @@ func (g *Gate) Markdown(w io.Writer, limit int) error {
 	blocks := []block{
 		{lines: []string{fmt.Sprintf("## holdfast gate: %s", g.result()), "",
 			fmt.Sprintf("%s%s: %s. %s.", subject, md(g.shardNote()), g.defectCounts(), g.tally())}},
-		g.randomBlock(), g.defectTable(), g.vanishedTable(), g.gapList(),
+		g.randomBlock(), g.defectTable(), g.vanishedTable(), g.marginList(), g.gapList(),
 	}
 	if text := g.coverage(); text != "" {
 		blocks[0].lines = append(blocks[0].lines, "", "Covered: "+md(text)+".")

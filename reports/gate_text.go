@@ -68,7 +68,7 @@ func (p *page) suiteResult(g *Gate, opt TextOptions) {
 	if g.report().OnApplication() && !opt.AllInFull && slices.ContainsFunc(defects, isToleratedLimit) {
 		p.labeled("", "", showLimits)
 	}
-	if !short && (len(g.gaps())+len(g.Vanished)+len(g.Untested) > 0 || g.lockKeys()+g.briefCoverage() != "") {
+	if !short && (len(g.gaps())+len(g.Vanished)+len(g.Untested)+len(g.passedMargins()) > 0 || g.lockKeys()+g.briefCoverage() != "") {
 		p.add("")
 	}
 	p.gateFooter(g)
@@ -102,6 +102,9 @@ func (p *page) gateFooter(g *Gate) {
 	}
 	if text := g.briefCoverage(); text != "" {
 		p.labeled("COVERED", "", text)
+	}
+	for _, sentence := range g.passedMargins() {
+		p.labeled(marginLabel, "", sentence)
 	}
 	gaps := g.gaps()
 	for i, gap := range gaps {

@@ -55,6 +55,9 @@ type item struct {
 	Nemesis         []string     `yaml:"nemesis"`
 	NemesisInterval nemesis.Span `yaml:"nemesis-interval"`
 	TimeLimit       duration     `yaml:"time-limit"`
+
+	Within string     `yaml:"within"`
+	Margin percentage `yaml:"margin"`
 }
 
 // duration is written 500ms, 10s or 2m.
@@ -103,7 +106,7 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 		names, _ := locks.resolveIn(path, it.Locks)
 		e := Entry{
 			Locks: names, Topology: it.Topology, Seed: uint64(it.Seed), Seeds: it.Seeds, //nolint:gosec // checked to be positive
-			TTL: time.Duration(it.TTL),
+			TTL: time.Duration(it.TTL), Within: boundsPath(path, it.Within), MarginPercent: float64(it.Margin),
 			Random: scenarios.Random{
 				Nemesis: it.Nemesis, Interval: it.NemesisInterval, TimeLimit: nemesis.Span{Fixed: time.Duration(it.TimeLimit)},
 			},
@@ -111,7 +114,7 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 		for _, name := range it.Scenarios {
 			e.Scenarios = append(e.Scenarios, scenarioPath(path, name))
 		}
-		if len(it.Scenarios) == 0 {
+		if len(it.Scenarios) == 0 && it.Within == "" {
 			e.Scenarios, e.Fitting = scenarios.NamesIn(cmp.Or(cluster.World(doc.On), cluster.Sim)), true
 		}
 		s.Entries = append(s.Entries, e)
@@ -153,6 +156,7 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 			checkScenario(p, itemPath(p, at+"/scenarios", j), path, name)
 		}
 		it.checkRandom(p, at, path)
+		it.checkMargin(p, at, path)
 		for _, list := range []struct {
 			key string
 			n   int

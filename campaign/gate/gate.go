@@ -39,7 +39,7 @@ type Gate struct {
 	Runner runs.Runner
 	// Without, if set, reports whether to omit a job from the suite.
 	Without func(store.Job) bool
-	// Searched, if set, is called after each run of a fault search.
+	// Searched, if set, is called after each run of a fault search or of the test of a margin.
 	Searched func()
 	// First ends the gate soon after the first finding that fails it.
 	First bool
@@ -128,13 +128,16 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 		out.Baseline = &reports.GateBaseline{File: g.BaselineFile, Findings: append([]reports.Finding{}, g.Baseline.Findings...)}
 	}
 	g.watcher = &watcher{report: judge.Report(*out), found: g.Found, reported: map[[2]string]bool{}}
+	out.Cases = g.runMargins(ctx, jobs) // they are short, so a budget should not end before them
+	jobs = slices.DeleteFunc(slices.Clone(jobs), Job.IsMargin)
 	regressions := map[int][]reports.Case{}
 	for _, j := range jobs {
 		if j.Search {
 			regressions[j.Index] = g.runSaved(ctx, j)
 		}
 	}
-	out.Cases = g.runScenarios(ctx, slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search || j.isRandom() }))
+	fixed := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search || j.isRandom() })
+	out.Cases = append(out.Cases, g.runScenarios(ctx, fixed)...)
 	random := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return !j.isRandom() })
 	out.Cases = append(out.Cases, g.runRandom(ctx, out, random)...)
 	if cluster.World(g.Suite.World).Real() { // the search is simulated, in workers of another kind

@@ -3,6 +3,7 @@ package gate
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -56,7 +57,7 @@ func ByRounds(jobs []Job) []Job {
 	return out
 }
 
-// Fingerprint returns a hash of the jobs and their scenarios. Shards are merged only if theirs match.
+// Fingerprint returns a hash of the jobs, scenarios and bounds. Shards are merged only if theirs match.
 func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (string, error) {
 	sum := sha256.New()
 	reported := map[string]bool{}
@@ -76,6 +77,13 @@ func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (st
 		fmt.Fprintf(sum, "%q %q %q %q %d %d\n", j.Name, j.Lock, j.World, j.Topology, j.Seed, j.TTL)
 		if j.Server != "" { // its path may differ between the machines of the shards
 			fmt.Fprintln(sum, "real servers")
+		}
+		if j.IsMargin() {
+			encoded, err := json.Marshal(j.margin.bounds)
+			if err != nil {
+				return "", err
+			}
+			fmt.Fprintf(sum, "%s %v\n", encoded, j.margin.percent)
 		}
 		if j.isRandom() {
 			fmt.Fprintf(sum, "%q %v %d\n", j.Nemesis, j.NemesisInterval, j.TimeLimit)

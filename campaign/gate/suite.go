@@ -66,6 +66,10 @@ type Entry struct {
 	TTL time.Duration
 	// Random replaces the settings of the scenarios that have a random nemesis. A zero field keeps the scenario's.
 	Random scenarios.Random
+	// Within is the path of a bounds file. If it is set, the entry runs no scenarios: it searches for harm within
+	// bounds that are harsher by MarginPercent, once for each lock. TTL and Topology replace those of the file.
+	Within        string
+	MarginPercent float64
 
 	_ struct{} // named fields only
 }
@@ -112,8 +116,10 @@ type Job struct {
 	Name string
 	// Round is 0 for the first seed of its entry, 1 for the second, and so on.
 	Round int
-	// Search is true if the job stands for the fault search of its lock.
+	// Search is true if the job stands for a search: the fault search of its lock, or the test of a margin.
 	Search bool
+
+	margin *margin
 }
 
 // Jobs returns the suite's jobs in order. A job that occurs in two entries is listed once.
@@ -133,6 +139,12 @@ func (s *Suite) Jobs(locks Locks, load func(string) (*scenarios.Scenario, error)
 		return nil, err
 	}
 	for i, e := range s.Entries {
+		if e.Within != "" {
+			if err := l.addMargin(e); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		for _, sc := range l.scenarios[i] {
 			if err := l.add(e, sc); err != nil {
 				return nil, err

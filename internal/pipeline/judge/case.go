@@ -64,6 +64,8 @@ type Case struct {
 	Picture []string `json:"picture,omitempty"`
 	// Shrunk has an entry for each cause that this case is the first random run of its lock to show.
 	Shrunk []Shrunk `json:"shrunk,omitempty"`
+	// Margin is set if the case has tested a margin. Its findings then come from there, and not from Run.
+	Margin *Margin `json:"margin,omitempty"`
 	// Repeat is the command that runs this case.
 	Repeat string `json:"repeat"`
 	// Run is nil if the case was not run.
@@ -137,6 +139,9 @@ func (r *Report) countsCauses() bool { return r.Mode != ModeGate && r.Mode != Mo
 func (r *Report) rate(c *Case) []rating {
 	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil || c.Suspected {
 		return nil
+	}
+	if c.Margin != nil {
+		return rateMargin(c)
 	}
 	var all []rating
 	for _, f := range Findings(*c.Run) {

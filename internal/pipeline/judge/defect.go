@@ -78,6 +78,9 @@ func defectsOf(c *Case, rated []rating) []Defect {
 	if len(rated) == 0 {
 		return nil
 	}
+	if c.Margin != nil {
+		return []Defect{marginDefect(c, rated)}
+	}
 	causes := Causes(*c.Run)
 	for _, f := range rated { // such as an expected violation that did not occur
 		if !slices.ContainsFunc(causes, func(cause Cause) bool { return cause.includes(f.Finding) }) {
@@ -148,7 +151,7 @@ func (d *Defect) blamesFault() bool {
 // sameCause reports whether o, which sorts after d, is another occurrence or an effect of d.
 func (d *Defect) sameCause(o *Defect) bool {
 	switch {
-	case d.Lock != o.Lock || d.Severity != o.Severity:
+	case d.Lock != o.Lock || d.Severity != o.Severity, d.Check == MarginCheck, o.Check == MarginCheck:
 		return false
 	case d.Title == o.Title:
 		return true

@@ -55,6 +55,9 @@ func (r *Report) Gaps(c *Case) []Gap {
 		}
 		return []Gap{{Reason: "not run: " + c.Reason, State: New, Runs: 1, Repeat: c.Repeat}}
 	}
+	if c.Margin != nil {
+		return marginGaps(c)
+	}
 	if gap, ok := r.secondReleaseGap(c); ok {
 		return []Gap{gap}
 	}

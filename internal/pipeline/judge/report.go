@@ -213,7 +213,7 @@ func (r *Report) Acceptable() []Finding {
 		}
 	}
 	for _, f := range r.Findings {
-		if !f.Known && !f.Tolerated && !isCovered[f.id()] {
+		if !f.Known && !f.Tolerated && !isCovered[f.id()] && f.Check != MarginCheck {
 			out = append(out, f.Finding)
 		}
 	}
