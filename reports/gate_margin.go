@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,6 +24,8 @@ func (g *Gate) usedUpMargins() []string {
 	return nil
 }
 
+var harmNouns = map[string]string{"two-holders": "two holders", "lost-update": "a lost update"}
+
 // describeMargin returns what a case has tested, or "" unless it is a margin that has passed.
 func describeMargin(c *Case) string {
 	m := c.Margin
@@ -31,9 +34,9 @@ func describeMargin(c *Case) string {
 	}
 	var harms []string
 	for _, h := range m.Harms {
-		harms = append(harms, h.Harm)
+		harms = append(harms, cmp.Or(harmNouns[h.Harm], h.Harm))
 	}
-	sentence := fmt.Sprintf("%s keeps a margin of %s %s: %s found no %s with %s", c.Lock, judge.Percent(m.Required),
+	sentence := fmt.Sprintf("%s keeps a margin of %s %s: none of %s showed %s with %s", c.Lock, judge.Percent(m.Required),
 		scenarioName(c.Scenario), text.Count(m.Runs, "run"), strings.Join(harms, " or "), strings.Join(m.Tested, ", "))
 	for _, assumption := range m.Assumptions {
 		sentence += "; assumed: " + assumption

@@ -102,6 +102,7 @@ func (s *Study) Report(ctx context.Context, q model.Question, soFar func(*model.
 func (s *Study) withWorkers() (m *model.Study, end func()) {
 	m = &model.Study{Lock: s.Kit.Lock, Seed: s.Seed, Holds: s.Holds, Planned: s.Planned, Done: s.Done}
 	runner, workers := runs.Runner{Kit: s.Kit, Child: s.Child, Crew: &runs.Crew{}}, 1
+	m.Runner = runner
 	if s.Child != nil {
 		workers = runtime.GOMAXPROCS(0)
 	}

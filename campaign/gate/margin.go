@@ -66,9 +66,8 @@ func (g Gate) runMargin(ctx context.Context, j Job) reports.Case {
 	switch result.Verdict {
 	case bounds.NoHarmFound:
 		run.Checks = []checker.Result{{Name: judge.MarginCheck, Verdict: checker.Pass, Applies: true}}
-		name := strings.TrimPrefix(j.Name, judge.MarginPrefix)
-		c.Omitted = []string{fmt.Sprintf("within %s: %s, and the bugs that only the suite auto finds",
-			name, strings.Join(result.NotTried, ", "))}
+		c.Omitted = []string{fmt.Sprintf("beyond %s: %s, and the bugs that only the suite auto finds",
+			filepath.Base(j.margin.file), strings.Join(result.NotTried, ", "))}
 	case bounds.Unsafe:
 		unsafe := slices.DeleteFunc(slices.Clone(result.Answers), func(a bounds.Answer) bool { return a.Witness == nil })
 		c.Margin.Bisection = bisect(j.margin.percent, func(percent float64) (bool, error) {
@@ -142,8 +141,8 @@ func marginOf(m *margin, result *bounds.Result) *judge.Margin {
 				h.Faults = append(h.Faults, string(fault))
 			}
 			h.Scenario = w.Scenario
-			h.Summary = fmt.Sprintf("With a margin of %s, %s. %s",
-				judge.Percent(m.percent), strings.Join(append([]string{w.Setup}, w.Steps...), "; "), w.Summary)
+			steps := slices.Concat([]string{w.Setup}, w.Steps, []string{w.Outcome})
+			h.Summary = fmt.Sprintf("With a margin of %s, %s.", judge.Percent(m.percent), strings.Join(steps, "; "))
 		}
 		out.Harms = append(out.Harms, h)
 	}

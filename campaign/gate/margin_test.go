@@ -2,12 +2,15 @@ package gate
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker/checks"
@@ -90,6 +93,75 @@ func TestARegressionUsesUpTheMargin(t *testing.T) {
 	}
 }
 
+// formsOf returns a result in each format.
+func formsOf(t *testing.T, g *reports.Gate) map[string]string {
+	t.Helper()
+	forms := map[string]string{}
+	for name, write := range map[string]func(io.Writer) error{
+		"json": g.JSON, "junit": g.JUnit, "annotations": g.Annotations,
+		"text":     func(w io.Writer) error { return g.Text(w, reports.TextOptions{}) },
+		"markdown": func(w io.Writer) error { return g.Markdown(w, reports.SummaryLimit) },
+	} {
+		var b strings.Builder
+		if err := write(&b); err != nil {
+			t.Fatal(err)
+		}
+		forms[name] = b.String()
+	}
+	return forms
+}
+
+func checkGateSchema(t *testing.T, document string) {
+	t.Helper()
+	const url = "https://github.com/holdfast-io/holdfast/reports/"
+	decode := func(text string) any {
+		value, err := jsonschema.UnmarshalJSON(strings.NewReader(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return value
+	}
+	c := jsonschema.NewCompiler()
+	err := errors.Join(
+		c.AddResource(url+"verdict.schema.json", decode(string(reports.JSONSchema()))),
+		c.AddResource(url+"gate.schema.json", decode(string(reports.GateJSONSchema()))))
+	if err = errors.Join(err, c.MustCompile(url+"gate.schema.json").Validate(decode(document))); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestMergedShardsReportMarginsInEveryFormat(t *testing.T) {
+	const suite = `runs:
+  - {locks: mine, within: team.yaml, margin: 20%}
+  - {locks: mine, within: team.yaml, margin: 30%}
+`
+	var shards []*reports.Gate
+	for i := range 2 {
+		shard := playMargin(t, basicLock(), suite, func(g *Gate) { g.Shard = Shard{I: i + 1, Of: 2} })
+		read, err := reports.ReadGate(strings.NewReader(formsOf(t, shard)["json"]))
+		if err != nil {
+			t.Fatal(err)
+		}
+		shards = append(shards, read)
+	}
+	merged, err := reports.MergeGates(shards)
+	if err != nil || merged.ExitCode != judge.ExitViolation || len(merged.Defects) != 1 {
+		t.Fatalf("%+v, %v", merged, err)
+	}
+	forms := formsOf(t, merged)
+	checkGateSchema(t, forms["json"])
+	for _, name := range []string{"text", "markdown", "junit"} {
+		for _, want := range []string{"mine keeps a margin of 20%", "eviction", merged.Defects[0].Title} {
+			if !strings.Contains(forms[name], want) {
+				t.Errorf("%s lacks %q:\n%s", name, want, forms[name])
+			}
+		}
+	}
+	if !strings.HasPrefix(forms["annotations"], "::error file=") || !strings.Contains(forms["annotations"], "team.yaml") {
+		t.Errorf("the annotation is not at the bounds: %s", forms["annotations"])
+	}
+}
+
 func TestNoBaselineAcceptsAMargin(t *testing.T) {
 	suite := "ttl: 10s\n" + marginSuite
 	failed := playMargin(t, basicLock(), suite)
@@ -116,6 +188,7 @@ func TestAMarginWithoutAVerdictIsUnknown(t *testing.T) {
 		if result.ExitCode != judge.ExitUnknown || !strings.Contains(result.NotTested[0].Reason, reason) {
 			t.Errorf("%s: exit code %d, not tested: %+v", reason, result.ExitCode, result.NotTested)
 		}
+		checkGateSchema(t, formsOf(t, result)["json"])
 		if updated := new(Baseline).Updated(result); len(updated.Findings) > 0 {
 			t.Errorf("%s: the baseline got %v", reason, updated.Findings)
 		}

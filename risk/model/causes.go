@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
@@ -26,6 +27,8 @@ type cause struct {
 	fault func(node string, r Rate) (f nemesis.Fault, lasts time.Duration)
 	// before, if not nil, returns a fault that is already active when the main one is injected.
 	before func(Rate) nemesis.Fault
+	// bound allows the fault, up to a size, in the search for simultaneous faults.
+	bound func(b *bounds.Bounds, size time.Duration)
 }
 
 // victim is the client whose hold gets the fault.
@@ -33,30 +36,38 @@ const victim = "c1"
 
 var pausing = &cause{name: "pauses", of: "client", fault: func(_ string, r Rate) (nemesis.Fault, time.Duration) {
 	return nemesis.Pause{Client: victim}, r.Size
-}}
+}, bound: func(b *bounds.Bounds, size time.Duration) { b.Pause = size }}
 
 // working injects no fault: a hold may outlive its lease by itself.
 var working = &cause{name: "long work", of: "hold"}
+
+const clockSteps = "clock-steps"
 
 // causes in the order of the table.
 var causes = []*cause{
 	working,
 	pausing,
 	{name: "restarts", of: "node", rate: func(c *Causes) *Rate { return &c.Restarts }, onNodes: true,
+		bound: func(b *bounds.Bounds, size time.Duration) {
+			b.Crash = bounds.Crash{Nodes: 1, AOF: "none", DownAtLeast: size}
+		},
 		fault: func(node string, r Rate) (nemesis.Fault, time.Duration) {
 			return nemesis.Kill{Node: []string{node}, Data: cluster.Lose}, r.Size
 		}},
 	{name: "failovers", of: "primary", rate: func(c *Causes) *Rate { return &c.Failovers }, replicated: true,
+		bound: func(b *bounds.Bounds, size time.Duration) { b.Failover.Lag = size },
 		early: func(r Rate) time.Duration { return r.Size + 2*time.Millisecond },
 		fault: func(string, Rate) (nemesis.Fault, time.Duration) { return nemesis.Failover{}, 0 },
 		before: func(r Rate) nemesis.Fault {
 			return nemesis.Delay{From: []string{"primary"}, To: []string{"replicas"}, Direction: nemesis.Requests, By: nemesis.Span{Fixed: r.Size}}
 		}},
-	{name: "clock-steps", of: "node", rate: func(c *Causes) *Rate { return &c.Clocks }, onNodes: true,
+	{name: clockSteps, of: "node", rate: func(c *Causes) *Rate { return &c.Clocks }, onNodes: true,
+		bound: func(b *bounds.Bounds, size time.Duration) { b.ClockStep = bounds.Step{By: size, Nodes: 1} },
 		fault: func(node string, r Rate) (nemesis.Fault, time.Duration) {
 			return nemesis.Clock{Node: []string{node}, Jump: nemesis.Span{Fixed: r.Size}}, 0
 		}},
 	{name: "partitions", of: "client", rate: func(c *Causes) *Rate { return &c.Partitions },
+		bound: func(b *bounds.Bounds, size time.Duration) { b.CutOff = size },
 		fault: func(_ string, r Rate) (nemesis.Fault, time.Duration) {
 			return nemesis.Cut{From: []string{victim}, To: []string{"nodes"}, Direction: nemesis.Both, Mode: cluster.Drop}, r.Size
 		}},

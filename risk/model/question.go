@@ -3,7 +3,8 @@
 //
 // Each run of the real lock code has one hold and one fault. The checks decide whether the
 // fault did harm; logs and configured rates give how often it occurs. Simultaneous faults
-// are not simulated. docs/how-to/risk.md describes the model and its limits.
+// are too rare to sample, so a report searches the largest ones in pairs.
+// docs/explanation/risk-model.md describes the model and its limits.
 package model
 
 import (

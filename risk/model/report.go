@@ -29,6 +29,8 @@ type Report struct {
 	// Enough is the TTL beyond which the logs and runs show no benefit. It is 0 if even the longest
 	// simulated TTL still helped, or if the logs are too short to decide.
 	Enough time.Duration `json:"enough_ttl_ns,omitempty"`
+	// Simultaneous is about the question itself, not its alternatives. It is nil while the estimate is under way.
+	Simultaneous *Simultaneous `json:"simultaneous,omitempty"`
 	// Interrupted is set if the study was canceled and the results are partial.
 	Interrupted bool `json:"interrupted,omitempty"`
 }
@@ -43,8 +45,8 @@ type Change struct {
 // issues fencing tokens.
 const referenceLock = "reference"
 
-// Report answers a question, and then, with fewer holds, its variants with fencing, other locks and
-// other TTLs.
+// Report answers a question, searches its faults in pairs, and then answers, with fewer holds, its
+// variants with fencing, other locks and other TTLs.
 func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	asked, err := s.plan([]Question{q})
 	if err != nil {
@@ -73,6 +75,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 		}
 		return nil, ErrNothing
 	}
+	simultaneous := s.searchSimultaneous(ctx, a)
 	var others []Question
 	changes := s.changes(q)
 	for _, c := range changes {
@@ -91,7 +94,11 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	whole := func() *Report { return s.report(a, changes, answers) }
+	whole := func() *Report {
+		r := s.report(a, changes, answers)
+		r.Simultaneous = simultaneous
+		return r
+	}
 	if err := s.narrow(ctx, answers, notify(false, whole)); err != nil {
 		return nil, err
 	}

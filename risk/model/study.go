@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -16,7 +17,9 @@ type Study struct {
 	Lock func(name string) (impl.Spec, error)
 	// Players run concurrently, one job at a time each. If there are none, jobs run in this process.
 	Players []Player
-	Seed    uint64
+	// Runner executes the search for simultaneous faults. If its kit finds no locks, that runs in this process.
+	Runner runs.Runner
+	Seed   uint64
 	// Holds is the number of holds simulated per cause; zero means [DefaultHolds].
 	Holds int
 	// Planned is called with the new total when more runs are planned, and Done after each run. Both

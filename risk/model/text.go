@@ -111,14 +111,22 @@ func (e Estimate) sentence(what string) string {
 }
 
 // Headline returns the answer in two lines, and a third if runs failed.
-func (a *Answer) Headline() []string {
-	sentence := Estimate.sentence
-	if a.Failed > 0 {
-		sentence = Estimate.upperBound
+func (a *Answer) Headline() []string { return a.headline(nil) }
+
+// headline is [Answer.Headline] with the harm that a search has found, which may be nil.
+func (a *Answer) headline(found *Simultaneous) []string {
+	sentence := func(h Harm, e Estimate, what string) string {
+		switch {
+		case a.Failed > 0:
+			return e.upperBound(what)
+		case e.Yearly == 0 && !e.vague():
+			return cmp.Or(found.harmSentence(h, what), e.sentence(what))
+		}
+		return e.sentence(what)
 	}
 	lines := []string{
-		sentence(a.TwoHolders, "Two clients hold "+reports.Printable(a.Lock)+" at once"),
-		sentence(a.LostWrite, "A write is lost"),
+		sentence(TwoHolders, a.TwoHolders, "Two clients hold "+reports.Printable(a.Lock)+" at once"),
+		sentence(LostWrite, a.LostWrite, "A write is lost"),
 	}
 	if a.Failed > 0 {
 		lines = append(lines, fmt.Sprintf("%s failed; the upper bounds count them as harmful. Last failure: %s", count(a.Failed, "run"), reports.InLine(a.Failure)))
@@ -126,10 +134,11 @@ func (a *Answer) Headline() []string {
 	return lines
 }
 
-// Headline returns the headline of the answer, followed by the warnings about its inputs.
+// Headline returns the headline of the answer, the harmful combinations of faults, and the warnings about its inputs.
 // The receiver is a value because Report has always had the method of its embedded Answer.
 func (r Report) Headline() []string {
-	lines := r.Answer.Headline()
+	lines := r.Answer.headline(r.Simultaneous)
+	lines = append(lines, r.Simultaneous.headline(lines)...)
 	for _, in := range r.Inputs {
 		if in.Warning != "" {
 			lines = append(lines, reports.Printable(fmt.Sprintf("Check %s: %s.", cmp.Or(in.File, "the input"), in.Warning)))
@@ -208,6 +217,8 @@ func (r *Report) Remarks() []string {
 		out = append(out, "No TTL is recommended, because some runs failed.")
 	case r.TwoHolders.vague():
 		out = append(out, "These logs are too short to choose a TTL.")
+	case r.Enough > 0 && len(r.Simultaneous.combinations()) > 0:
+		out = append(out, fmt.Sprintf("The estimates alone show no benefit from a TTL above %s.", length(r.Enough)))
 	case r.Enough > 0:
 		out = append(out, fmt.Sprintf("These logs show no benefit from a TTL above %s, and a longer TTL means a longer wait after a holder crashes.", length(r.Enough)))
 	case slices.ContainsFunc(r.TTLs, func(a *Answer) bool { return a.TTL > q.Use.Hold }):
@@ -216,12 +227,14 @@ func (r *Report) Remarks() []string {
 	if len(r.TTLs) > 0 && r.TTLs[0].TTL <= q.Use.Hold {
 		out = append(out, fmt.Sprintf("With a TTL of %s or less, work finishes in time only if the lock renews its lease. Abandoned work is not counted.", length(q.Use.Hold)))
 	}
+	out = append(out, r.Simultaneous.remarks()...)
 	for _, p := range r.parts {
 		if rate := p.cause.rate; rate != nil && rate(&q.Causes).Source != "" {
 			out = append(out, fmt.Sprintf("Assumed for %s: %s.", p.cause.name, rate(&q.Causes).Source))
 		}
 	}
-	return append(out, "All rates are per year, with 95% intervals. Simultaneous faults are not simulated; see docs/how-to/risk.md.")
+	return append(out, "All rates are per year, with 95% intervals. Not simulated: three faults at once, two of one kind, "+
+		"late messages and clocks that run fast; see docs/explanation/risk-model.md.")
 }
 
 // describe summarizes an input file.
