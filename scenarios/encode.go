@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/goccy/go-yaml"
 
@@ -13,32 +14,36 @@ import (
 )
 
 // Encode returns the YAML for a generated scenario, which [Parse] reads back to an equal
-// value. It returns an error for a value that a file cannot express, such as a span with both
-// TTLs and time units. Other validation is left to Parse.
+// value. It omits the settings that have their defaults. It returns an error for a value that a
+// file cannot express, such as a span with both TTLs and time units. Other validation is left to Parse.
 func Encode(s *Scenario) ([]byte, error) {
-	e := &encoder{}
+	e, usual := &encoder{}, defaults()
 	doc := yaml.MapSlice{}
 	put := func(key string, value any) { doc = append(doc, yaml.MapItem{Key: key, Value: value}) }
+	putMap := func(key string, items yaml.MapSlice) {
+		if len(items) > 0 {
+			put(key, items)
+		}
+	}
 	put("name", s.Name)
 	put("about", s.About)
 	if s.Source != "" {
 		put("source", s.Source)
 	}
-	put("topology", e.value(reflect.ValueOf(s.Topology)))
-	if len(s.Nodes) > 0 {
-		put("nodes", e.value(reflect.ValueOf(s.Nodes)))
+	if only, ok := s.Topology[Default]; ok && len(s.Topology) == 1 {
+		put("topology", string(only))
+	} else {
+		put("topology", e.value(reflect.ValueOf(s.Topology)))
 	}
-	if x := e.set(reflect.ValueOf(s.Servers)); len(x) > 0 {
-		put("servers", x)
-	}
+	putMap("nodes", e.sorted(reflect.ValueOf(s.Nodes)))
+	putMap("servers", e.set(reflect.ValueOf(s.Servers)))
 	put("clients", s.Clients)
 	if len(s.Locks) > 0 {
-		put("locks", s.Locks)
+		put("locks", e.value(reflect.ValueOf(s.Locks)))
 	}
-	// Write the workload and the final phase in full, since their defaults are not zero.
-	put("workload", e.all(reflect.ValueOf(s.Workload)))
+	putMap("workload", e.changed(reflect.ValueOf(s.Workload), reflect.ValueOf(usual.Workload)))
 	put("length", e.value(reflect.ValueOf(s.Length)))
-	var steps []yaml.MapSlice
+	var steps []any
 	for _, st := range s.Nemesis {
 		steps = append(steps, e.step(st))
 	}
@@ -48,21 +53,15 @@ func Encode(s *Scenario) ([]byte, error) {
 	if s.Random != nil {
 		put("random", e.set(reflect.ValueOf(*s.Random)))
 	}
-	put("final", e.all(reflect.ValueOf(s.Final)))
-	if len(s.Expect) > 0 {
-		put("expect", e.expect(s.Expect))
-	}
-	if c := e.set(reflect.ValueOf(s.Coverage)); len(c) > 0 {
-		put("coverage", c)
-	}
+	putMap("final", e.changed(reflect.ValueOf(s.Final), reflect.ValueOf(usual.Final)))
+	putMap("expect", e.expect(s.Expect))
+	putMap("coverage", e.set(reflect.ValueOf(s.Coverage)))
+	var out strings.Builder
+	e.writeMap(&out, "", "", doc)
 	if e.err != nil {
 		return nil, fmt.Errorf("encode scenario %s: %w", s.Name, e.err)
 	}
-	out, err := yaml.MarshalWithOptions(doc, yaml.IndentSequence(true))
-	if err != nil {
-		return nil, fmt.Errorf("encode scenario %s: %w", s.Name, err)
-	}
-	return out, nil
+	return []byte(out.String()), nil
 }
 
 // Validate returns an error if a generated scenario could not be loaded from a file, for example
@@ -89,6 +88,7 @@ func (e *encoder) fail(format string, args ...any) {
 }
 
 func (e *encoder) value(v reflect.Value) any {
+	v = reflect.Indirect(v)
 	if span, ok := v.Interface().(nemesis.Span); ok && span.TTLs != 0 && span.Fixed != 0 {
 		e.fail("the duration %v mixes TTLs and time units, which a scenario file cannot express", span)
 	}
@@ -135,34 +135,21 @@ func (e *encoder) sorted(v reflect.Value) yaml.MapSlice {
 	return out
 }
 
-// all writes every field of a struct, set only those that are not zero.
-func (e *encoder) all(v reflect.Value) yaml.MapSlice { return e.fields(v, true) }
-func (e *encoder) set(v reflect.Value) yaml.MapSlice { return e.fields(v, false) }
+// set returns the fields of a struct that are not zero.
+func (e *encoder) set(v reflect.Value) yaml.MapSlice { return e.changed(v, reflect.Zero(v.Type())) }
 
-func (e *encoder) fields(v reflect.Value, zeros bool) yaml.MapSlice {
+// changed returns the fields of a struct that differ from those of another, which has the defaults.
+func (e *encoder) changed(v, usual reflect.Value) yaml.MapSlice {
 	out := yaml.MapSlice{}
 	for i := range v.NumField() {
 		f := v.Field(i)
-		// An empty string, an empty list or a zero count is never valid in a file, and
-		// stands for the default.
-		if f.IsZero() && (!zeros || slices.Contains(notZero, f.Kind()) || optional(f) || v.Type().Field(i).Tag.Get("optional") != "") {
-			continue
+		// An empty string is never valid in a file, and stands for the default.
+		isEmpty := f.Kind() == reflect.String && f.IsZero()
+		if !isEmpty && !reflect.DeepEqual(f.Interface(), usual.Field(i).Interface()) {
+			out = append(out, yaml.MapItem{Key: keyOf(v.Type().Field(i)), Value: e.value(f)})
 		}
-		out = append(out, yaml.MapItem{Key: keyOf(v.Type().Field(i)), Value: e.value(f)})
 	}
 	return out
-}
-
-// notZero lists the kinds whose zero value is never written to a file.
-var notZero = []reflect.Kind{reflect.String, reflect.Slice, reflect.Int}
-
-// optional reports whether a field's zero value can only be expressed by omitting it.
-func optional(f reflect.Value) bool {
-	switch f.Interface().(type) {
-	case LockTTL, LockRetries:
-		return true
-	}
-	return false
 }
 
 func (e *encoder) step(st nemesis.Step) yaml.MapSlice {
@@ -170,18 +157,18 @@ func (e *encoder) step(st nemesis.Step) yaml.MapSlice {
 	if len(when) == 0 { // the beginning of the run
 		when = append(when, yaml.MapItem{Key: "at", Value: nemesis.Span{}.String()})
 	}
-	out := yaml.MapSlice{{Key: "when", Value: when}}
+	if st.Fault == nil {
+		e.fail("a step has no fault")
+		return nil
+	}
+	out := yaml.MapSlice{{Key: "when", Value: when}, {Key: st.Fault.Kind(), Value: e.set(reflect.ValueOf(st.Fault))}}
 	if !st.For.IsZero() {
 		out = append(out, yaml.MapItem{Key: "for", Value: e.value(reflect.ValueOf(st.For))})
 	}
 	if len(st.Topologies) > 0 {
 		out = append(out, yaml.MapItem{Key: "topologies", Value: e.value(reflect.ValueOf(st.Topologies))})
 	}
-	if st.Fault == nil {
-		e.fail("a step has no fault")
-		return out
-	}
-	return append(out, yaml.MapItem{Key: st.Fault.Kind(), Value: e.set(reflect.ValueOf(st.Fault))})
+	return out
 }
 
 // expect writes the per-lock form, which can express every expectation.

@@ -117,6 +117,8 @@ func (s script) workload() scenarios.Workload {
 		Kind: scenarios.Update, Resource: scenarios.Plain, Hold: span(briefHold), Think: span(time.Millisecond),
 		Retry: span(quickRetry), AcquireTimeout: timeout, CallTimeout: timeout, WriteTimeout: timeout,
 		Clients: map[string]scenarios.ClientWorkload{},
+		// These have no effect here. With their defaults, a file omits them.
+		Patience: nemesis.TTLs(0.2), Stagger: nemesis.TTLs(0.1),
 	}
 	if s.isFenced {
 		w.Resource = scenarios.Guarded

@@ -3,11 +3,8 @@ package bounds
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
-
-	"github.com/goccy/go-yaml"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/text"
@@ -44,7 +41,7 @@ func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witn
 	scenario.Name = string(harm)
 	scenario.About = capitalize(strings.Join(append([]string{w.Setup}, w.Steps...), "; ")) + "."
 	w.Portable = len(scenario.Nemesis.Missing(portableAbilities)) == 0
-	body, err := encodeCompactly(scenario)
+	body, err := scenarios.Encode(scenario)
 	if err != nil {
 		return nil, fmt.Errorf("the scenario of a harmful run cannot be written: %w", err)
 	}
@@ -61,55 +58,4 @@ func describeOutcome(t *timeline, harm Harm) string {
 		end = "writes at " + since(t.wrote)
 	}
 	return fmt.Sprintf("the holder asks at 0s and %s; a rival gets the lock at %s", end, since(t.rivalGranted))
-}
-
-// unusedKeys are the keys of a workload that have no effect in the scenarios of a search.
-var unusedKeys = []any{"kind", "read-share", "patience", "extend", "stagger"}
-
-// encodeCompactly returns a scenario file with one line for each client and each step.
-func encodeCompactly(s *scenarios.Scenario) (string, error) {
-	verbose, err := scenarios.Encode(s)
-	if err != nil {
-		return "", err
-	}
-	var doc yaml.MapSlice
-	if err := yaml.UnmarshalWithOptions(verbose, &doc, yaml.UseOrderedMap()); err != nil {
-		return "", err
-	}
-	var w compactWriter
-	w.writeMap("", doc)
-	return w.String(), w.err
-}
-
-type compactWriter struct {
-	strings.Builder
-	err error
-}
-
-func (w *compactWriter) writeMap(indent string, items yaml.MapSlice) {
-	for _, item := range items {
-		nested, isMap := item.Value.(yaml.MapSlice)
-		switch {
-		case slices.Contains(unusedKeys, item.Key):
-		case isMap && (item.Key == "workload" || item.Key == "clients"):
-			fmt.Fprintf(w, "%s%s:\n", indent, item.Key)
-			w.writeMap(indent+"  ", nested)
-		case item.Key == "nemesis":
-			fmt.Fprintln(w, "nemesis:")
-			steps, _ := item.Value.([]any)
-			for _, step := range steps {
-				w.writeLine("  - ", step)
-			}
-		default:
-			w.writeLine(fmt.Sprintf("%s%s: ", indent, item.Key), item.Value)
-		}
-	}
-}
-
-func (w *compactWriter) writeLine(prefix string, value any) {
-	line, err := yaml.MarshalWithOptions(value, yaml.Flow(true))
-	if err != nil {
-		w.err = err
-	}
-	w.WriteString(prefix + string(line))
 }
