@@ -118,7 +118,7 @@ type Data string
 const (
 	Keep    Data = "keep"  // everything
 	Lose    Data = "lose"  // nothing
-	Fsynced Data = "fsync" // what had reached the disk at the last fsync (every second)
+	Fsynced Data = "fsync" // what had reached the disk at the last fsync (every second), as after a loss of power
 )
 
 // Ability is a feature that a world may support. A scenario that needs an ability that its world lacks
@@ -218,7 +218,8 @@ const (
 )
 
 // Strike is a fault that hits one command: the nth (counted from 1, from now on) that a client sends to
-// a node and whose name matches. An empty name matches all.
+// a node and whose name matches. An empty name matches all. The node may be [Resource], whose requests
+// have no names.
 type Strike struct {
 	Client, Node, Command string
 	Nth                   int
@@ -248,6 +249,13 @@ type Clocks interface {
 // ClientClocks changes a client's wall clock. Its monotonic clock is not affected.
 type ClientClocks interface {
 	JumpClientClock(ctx context.Context, client string, by time.Duration) error
+}
+
+// ClientDrifter also changes the rate of a client's wall clock.
+type ClientDrifter interface {
+	ClientClocks
+	// DriftClientClock adds to the rate from now on: with a drift of -0.1, the clock runs ten percent slow.
+	DriftClientClock(ctx context.Context, client string, drift float64) error
 }
 
 // Servers kills, restarts and stalls nodes.

@@ -2,6 +2,9 @@ package nemesis
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 )
@@ -70,12 +73,15 @@ func (f Crash) Inject(ctx context.Context, s Scene) (Effect, error) {
 	return Effect{On: []string{client}, What: client + " died", Died: []string{client}}, nil
 }
 
-// ClientClock makes a client's wall clock jump, as when NTP steps it. Its monotonic clock and
-// timers are unaffected. Healing reverses the jump.
+// ClientClock makes a client's wall clock jump or run at a different rate, as when NTP steps or slews
+// it. Its monotonic clock and timers are unaffected. Healing takes back the jump, or the time that the
+// clock has gained or lost.
 type ClientClock struct {
 	// Client is a name, "holder" (the default) or "caller".
 	Client string `yaml:"client"`
 	Jump   Span   `yaml:"jump"` // forward, or back when negative
+	// Rate replaces Jump: 0.9 runs ten percent slow.
+	Rate float64 `yaml:"rate"`
 }
 
 // Kind implements [Fault].
@@ -86,6 +92,9 @@ func (ClientClock) Needs() []cluster.Ability { return []cluster.Ability{cluster.
 
 // Inject implements [Fault].
 func (f ClientClock) Inject(ctx context.Context, s Scene) (Effect, error) {
+	if f.Rate != 0 {
+		return f.drift(ctx, s)
+	}
 	v, client, err := onClient[cluster.ClientClocks](s, f.Client, wordHolder)
 	if err != nil {
 		return Effect{}, err
@@ -98,6 +107,24 @@ func (f ClientClock) Inject(ctx context.Context, s Scene) (Effect, error) {
 		On: []string{client}, What: client + "'s " + jumpWords(f.Jump, s),
 		Heal: func(ctx context.Context) error { return v.JumpClientClock(ctx, client, -by) },
 	}, nil
+}
+
+// drift changes the rate. Overlapping drifts add up, so that each heal takes back exactly its own.
+func (f ClientClock) drift(ctx context.Context, s Scene) (Effect, error) {
+	v, client, err := onClient[cluster.ClientDrifter](s, f.Client, wordHolder)
+	if err != nil {
+		return Effect{}, err
+	}
+	since, drift := time.Now(), f.Rate-1
+	if err := v.DriftClientClock(ctx, client, drift); err != nil {
+		return Effect{}, err
+	}
+	heal := func(ctx context.Context) error {
+		gained := time.Duration(float64(time.Since(since)) * drift)
+		return errors.Join(v.DriftClientClock(ctx, client, -drift), v.JumpClientClock(ctx, client, -gained))
+	}
+	what := fmt.Sprintf("%s's clock runs at %g times real time", client, f.Rate)
+	return Effect{On: []string{client}, What: what, Heal: heal}, nil
 }
 
 // Cancel cancels the context of a client's current lock call. It is instantaneous.

@@ -283,7 +283,7 @@ func (f LoseReply) Inject(ctx context.Context, s Scene) (Effect, error) {
 }
 
 // Strike drops or delays the request or the reply of the nth matching command that a client
-// sends to a node after injection. Most reported lock failures need only one such fault.
+// sends to a node, or to the resource, after injection. Most reported lock failures need only one such fault.
 type Strike struct {
 	Client  string       `yaml:"client"` // the default is holder
 	Node    string       `yaml:"node"`

@@ -148,7 +148,8 @@ func jumpWords(by Span, s Scene) string {
 	return fmt.Sprintf("clock jumps %s forward", by.humanString())
 }
 
-// Kill terminates nodes, like kill -9. Healing restarts them with the data selected by Data.
+// Kill terminates nodes. Healing restarts them with the data selected by Data. Only a loss of power
+// loses the writes since the last fsync: after kill -9, the kernel still has them.
 type Kill struct {
 	Node []string     `yaml:"node"`
 	Data cluster.Data `yaml:"restart"` // keep (the default), lose or fsync
@@ -178,7 +179,7 @@ func (f Kill) Inject(ctx context.Context, s Scene) (Effect, error) {
 	case cluster.Lose:
 		what = "killed, restarts empty"
 	case cluster.Fsynced:
-		what = "killed, restarts as of its last fsync"
+		what = "loses power, restarts as of its last fsync"
 	default:
 		return Effect{}, fmt.Errorf("invalid restart mode %q: use keep, lose or fsync", data)
 	}

@@ -32,6 +32,7 @@ var (
 	onlyNodeNames   = targetClass{letters: "n"}
 	onlyClientNames = targetClass{letters: "c"}
 	oneNode         = targetClass{words: []string{"primary"}, letters: "n"}
+	oneServer       = targetClass{words: []string{"primary", cluster.Resource}, letters: "n"}
 	oneClient       = targetClass{words: []string{"holder", "caller"}, letters: "c"}
 	nodes           = targetClass{words: []string{"nodes", "primary", "replicas", "minority", "majority"}, letters: "n"}
 	servers         = targetClass{words: append(slices.Clone(nodes.words), "sentinels"), letters: "ns"}
@@ -136,15 +137,17 @@ func (d *decoder) checkFault(path string, f nemesis.Fault, c stepScope) {
 	case nemesis.Partition:
 		d.checkGroups(path+"/groups", f.Groups, c)
 	case nemesis.LoseReply:
-		d.checkCommand(path, command{client: f.Client, node: f.Node, name: f.Command, nth: f.Nth}, c)
+		d.checkCommand(path, command{client: f.Client, node: f.Node, name: f.Command, nth: f.Nth}, oneNode, c)
 	case nemesis.Strike:
-		d.checkCommand(path, command{client: f.Client, node: f.Node, name: f.Command, nth: f.Nth}, c)
+		d.checkCommand(path, command{client: f.Client, node: f.Node, name: f.Command, nth: f.Nth}, oneServer, c)
 		d.checkDeed(path, f)
 	case nemesis.Cancel:
 		d.optional(path+"/client", f.Client, oneClient, c)
 	case nemesis.ClientClock:
 		d.optional(path+"/client", f.Client, oneClient, c)
-		if f.Jump == (nemesis.Span{}) {
+		if d.has(path + "/rate") {
+			d.checkClock(path, nemesis.Clock{Jump: f.Jump, Rate: f.Rate})
+		} else if f.Jump == (nemesis.Span{}) {
 			d.fail(path, "the clock jump is missing: set jump: to a duration, such as 2ttl or -30s")
 		}
 	case nemesis.Clock:
@@ -229,9 +232,12 @@ type command struct {
 	nth                int
 }
 
-func (d *decoder) checkCommand(path string, f command, c stepScope) {
+func (d *decoder) checkCommand(path string, f command, receivers targetClass, c stepScope) {
 	d.optional(path+"/client", f.client, oneClient, c)
-	d.optional(path+"/node", f.node, oneNode, c)
+	d.optional(path+"/node", f.node, receivers, c)
+	if f.node == cluster.Resource && d.has(path+"/command") {
+		d.fail(path+"/command", "the resource has no commands: select its request with nth, or with a trigger on op: write")
+	}
 	if d.has(path+"/nth") && f.nth < 1 {
 		d.fail(path+"/nth", "%d is out of range: counting starts at 1", f.nth)
 	}

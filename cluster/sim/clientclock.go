@@ -6,12 +6,28 @@ import (
 	"time"
 )
 
-// wallClock is a client's wall clock: the bubble's time plus all jumps. A jump takes effect just after
+// wallClock is a client's wall clock: the bubble's time plus all jumps and drifts. A jump takes effect just after
 // its instant; otherwise the scheduler would decide whether a read at the same instant sees it.
 type wallClock struct {
 	mu            sync.Mutex
 	jumped        time.Time
 	before, ahead time.Duration
+	// The clock has gained drift times the time since drifted, in addition to what it had gained by then.
+	drifted time.Time
+	drift   float64
+	gained  time.Duration
+}
+
+func (c *wallClock) gainedAt(now time.Time) time.Duration {
+	return c.gained + time.Duration(float64(now.Sub(c.drifted))*c.drift)
+}
+
+func (c *wallClock) addDrift(drift float64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := time.Now()
+	c.gained, c.drifted = c.gainedAt(now), now
+	c.drift += drift
 }
 
 func (c *wallClock) jump(by time.Duration) {
@@ -28,9 +44,9 @@ func (c *wallClock) read() time.Time {
 	defer c.mu.Unlock()
 	now := time.Now()
 	if now.After(c.jumped) {
-		return now.Add(c.ahead)
+		return now.Add(c.ahead + c.gainedAt(now))
 	}
-	return now.Add(c.before)
+	return now.Add(c.before + c.gainedAt(now))
 }
 
 // JumpClientClock implements [cluster.ClientClocks].
@@ -38,6 +54,15 @@ func (w *World) JumpClientClock(_ context.Context, name string, by time.Duration
 	c, err := w.client(name)
 	if err == nil {
 		c.clock.jump(by)
+	}
+	return err
+}
+
+// DriftClientClock implements [cluster.ClientDrifter].
+func (w *World) DriftClientClock(_ context.Context, name string, drift float64) error {
+	c, err := w.client(name)
+	if err == nil {
+		c.clock.addDrift(drift)
 	}
 	return err
 }

@@ -176,7 +176,7 @@ func (c *conn) arriveUp(at int64, chunk string, by []uintptr) {
 		return
 	}
 	if c.sess.node == nil {
-		c.reply(c.sess.resource.feed(chunk), false, 0)
+		c.serveResource(chunk)
 		return
 	}
 	if c.sess.node.isStalled() { // allocate the closure only when it is needed

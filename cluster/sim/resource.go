@@ -1,6 +1,10 @@
 package sim
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/holdfast-io/holdfast/cluster"
+)
 
 // resourceSession is the protected resource's end of a connection: requests
 // and replies are lines.
@@ -29,5 +33,24 @@ func (s *resourceSession) feed(chunk string) []byte {
 			out = append(append(out, reply...), '\n')
 		}
 		s.in.unread = rest
+	}
+}
+
+// serveResource answers a request to the resource, unless a strike loses or delays it. A client sends
+// each request in one chunk, and waits for the reply.
+func (c *conn) serveResource(chunk string) {
+	strike := c.w.strikeFor(c.client.name, cluster.Resource, "")
+	switch {
+	case strike == nil:
+		c.reply(c.sess.resource.feed(chunk), false, 0)
+	case strike.Deed == cluster.DelayRequest:
+		c.later(strike.By, func() { c.reply(c.sess.resource.feed(chunk), false, 0) })
+	case strike.Deed == cluster.DelayReply:
+		c.reply(c.sess.resource.feed(chunk), false, strike.By)
+	case strike.Deed == cluster.LoseReply:
+		c.sess.resource.feed(chunk)
+		c.reply(nil, true, 0)
+	default:
+		c.reply(nil, true, 0)
 	}
 }

@@ -78,7 +78,7 @@ type Nodes interface {
 	cluster.Linker
 	cluster.Striker
 	cluster.Clocks
-	cluster.ClientClocks
+	cluster.ClientDrifter
 	cluster.Servers
 	cluster.Disconnector
 	cluster.Canceller
