@@ -110,6 +110,11 @@ type Config struct {
 	Baseline string
 	// Exhaustive makes [ExploreWith] run every plan with one fault, not two of each class.
 	Exhaustive bool
+	// Within is the path of a bounds file: your TTL, your longest work and your largest faults. The
+	// subtest "within" then fails if the lock can have two holders or lose an update within them,
+	// whatever FailOn and Baseline are, and prints the limit of each bound. TTL overrides the file's.
+	// [TestWith] runs it in addition to Suite or Scenarios, if any, and [ExploreWith] instead of its search.
+	Within string
 
 	_ struct{} // named fields only
 }
@@ -158,6 +163,6 @@ func (c Config) internal() gotest.Config {
 		Name: c.Name, Suite: c.Suite, Scenarios: c.Scenarios, New: c.New, Quorum: c.Quorum, Fair: c.Fair, Reentrant: c.Reentrant,
 		Renews: c.Renews, Drift: c.Drift, TTL: c.TTL, Seeds: c.Seeds, FailOn: c.FailOn, Baseline: c.Baseline,
 		Exhaustive: c.Exhaustive, SilentRelease: c.SilentRelease, MinHold: c.MinHold, FixedTTL: c.FixedTTL, Keys: c.Keys,
-		Servers: c.Servers, Store: c.Store, Topology: c.Topology, ServerPath: c.ServerPath,
+		Servers: c.Servers, Store: c.Store, Topology: c.Topology, ServerPath: c.ServerPath, Within: c.Within,
 	}
 }

@@ -44,6 +44,7 @@ type Config struct {
 	Servers                         realservers.Provider
 	Store, Topology, ServerPath     string
 	Keys                            []string
+	Within                          string
 }
 
 // Spec returns what the configuration declares about the lock.
@@ -83,6 +84,8 @@ func (c Config) validate() error {
 		return errors.New("Config.Topology is for a lock on one Redis primary: leave it out for a quorum lock or another store")
 	case c.ServerPath != "" && c.Servers != nil:
 		return errors.New("Config.ServerPath runs a server in virtual time, and Config.Servers in real time: keep one of them")
+	case c.Within != "" && c.Servers != nil:
+		return errors.New("Config.Within needs hundreds of exact runs in the simulator, and cannot be used with Config.Servers")
 	case c.MinHold < 0:
 		return fmt.Errorf("Config.MinHold is %v: set it to a positive duration, or leave it out", c.MinHold)
 	case c.FixedTTL > 0 && c.TTL != 0 && c.TTL != c.FixedTTL:

@@ -22,9 +22,12 @@ import (
 // Test runs the suite or the scenarios of a configuration.
 func Test(t *testing.T, c Config) {
 	t.Helper()
-	must(t, checkSelection(c.Suite, c.Scenarios))
+	if isOnlyWithin := c.Within != "" && c.Suite == "" && len(c.Scenarios) == 0; !isOnlyWithin {
+		must(t, checkSelection(c.Suite, c.Scenarios))
+	}
 	run(t, c, judge.ModeTest, func(s *session) {
 		t.Helper()
+		s.runWithin()
 		s.runSavedPlans()
 		s.runScenarios()
 		if c.Suite != "" {
@@ -41,8 +44,9 @@ func Explore(t *testing.T, c Config) {
 	}
 	run(t, c, judge.ModeExplore, func(s *session) {
 		t.Helper()
+		s.runWithin()
 		s.runSavedPlans()
-		if _, replaying := s.selectedPlans(); !replaying {
+		if _, replaying := s.selectedPlans(); !replaying && c.Within == "" {
 			s.runFullSearch()
 		}
 	})
