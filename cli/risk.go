@@ -55,6 +55,9 @@ saved by Docker, Kubernetes or docker compose. --measure records this machine's
 stalls as such a CSV file. --work reads a CSV file with the columns time and
 hold_ms. FILE holds the same settings as YAML; flags override it.
 
+The estimates count single faults. The largest faults are also searched in pairs,
+and the headline names each pair that does harm.
+
 The report lists what was read from each file and which rates were assumed.
 Exit codes: 0 estimated, 11 no server for --topology, 12 interrupted or no estimate possible.`,
 		Example: `  holdfast risk --lock redlock --ttl 10s --every 1m --hold 2s --pauses gc.log

@@ -172,7 +172,7 @@ func bisect(harmful float64, isHarmful func(percent float64) (bool, error)) *jud
 		case err != nil:
 			above, b.Reason = percent, judge.FirstLine(err.Error())
 		case found:
-			above, b.Harmful, b.Reason = percent, percent, ""
+			above, b.Harmful = percent, percent
 		default:
 			b.Harmless = &percent
 		}
@@ -185,7 +185,12 @@ func bisect(harmful float64, isHarmful func(percent float64) (bool, error)) *jud
 	for b.Harmless != nil && above-*b.Harmless > 1 {
 		try(math.Floor((above + *b.Harmless) / 2))
 	}
-	if b.IsExact() {
+	if b.Harmless != nil && !b.IsExact() { // the step without a verdict may only be too close to the limit
+		if found, _ := isHarmful(above + 1); found { // an error is like the one in the reason
+			b.Harmful = above + 1
+		}
+	}
+	if b.IsExact() || b.Harmful == leastMargin {
 		b.Reason = ""
 	}
 	return b
