@@ -66,7 +66,7 @@ func (s script) stepsOf(f sizedFault) nemesis.Plan {
 	case FaultClockStep:
 		step.Fault, step.For = nemesis.Clock{Node: s.targets(f), Jump: span(max(f.size, time.Millisecond))}, nemesis.Span{}
 	case FaultCutOff:
-		step.Fault = s.cutFromServers(holder, f.resets)
+		step = s.cutOff(f)
 	case FaultCrash:
 		data := dataAfterCrash[s.bounds.Crash.AOF]
 		if s.portable && data == cluster.Fsynced {
@@ -79,11 +79,22 @@ func (s script) stepsOf(f sizedFault) nemesis.Plan {
 	return nemesis.Plan{step}
 }
 
-func (s script) cutFromServers(client string, resets bool) nemesis.Fault {
-	if resets {
-		return cut(client, []string{"nodes"}, cluster.Reset)
+// cutOff cuts the holder off from all nodes.
+func (s script) cutOff(f sizedFault) nemesis.Step {
+	step, nodes := nemesis.Step{When: s.trigger(f.placement), For: span(f.size)}, []string{"nodes"}
+	switch {
+	case f.cut == drops:
+		step.Fault = cut(holder, nodes, cluster.Drop)
+	case f.cut == resets:
+		step.Fault = cut(holder, nodes, cluster.Reset)
+	case f.point == beforeRenewal:
+		step.Fault = nemesis.Delay{From: []string{holder}, To: nodes, Direction: nemesis.Requests, By: step.For}
+		step.For = span(sameMoment)
+	default:
+		step.Fault = nemesis.Delay{From: []string{holder}, To: nodes, Direction: nemesis.Replies, By: step.For}
+		step.For = span(time.Microsecond)
 	}
-	return cut(client, []string{"nodes"}, cluster.Drop)
+	return step
 }
 
 // targets returns the nodes that step or crash. If two pivots must lose their votes, different faults
@@ -118,11 +129,11 @@ func (s script) lateMessage(f sizedFault) nemesis.Step {
 	case atCleanup:
 		c, deed = &s.calm.earlier[f.index], cluster.DelayRequest
 	}
-	if s.portable && deed == cluster.DelayRequest && c.call != (nemesis.Trigger{}) {
+	if s.portable && deed == cluster.DelayRequest && c.isPrompt {
 		delay.To = []string{c.node}
 		return nemesis.Step{When: c.call, Fault: delay, For: span(min(f.size/2, quickRetry))}
 	}
-	return nemesis.Step{Fault: nemesis.Strike{
+	return nemesis.Step{When: c.call, Fault: nemesis.Strike{
 		Client: holder, Node: c.node, Command: c.name, Nth: c.nth, Deed: deed, By: span(f.size),
 	}}
 }
@@ -136,7 +147,7 @@ func (s script) failover(f sizedFault) nemesis.Plan {
 		{When: when, Fault: nemesis.Failover{}},
 	}
 	if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {
-		steps = append(steps, nemesis.Step{When: when, Fault: s.cutFromServers("clients", true), For: span(down)})
+		steps = append(steps, nemesis.Step{When: when, Fault: cut("clients", []string{"nodes"}, cluster.Reset), For: span(down)})
 	}
 	return steps
 }
@@ -163,12 +174,19 @@ func (s script) describe(f sizedFault) string {
 		beforeRenewal: "just before a renewal", atRenewal: "during a renewal", afterRenewal: "after a renewal",
 		atWrite: "just before its write", inWork: "during its work",
 	}[f.point]
+	message := map[point]string{
+		atVote: "the reply to a vote", beforeRenewal: "a renewal", atRenewal: "the reply to a renewal",
+		atWrite: "the holder's write", atCleanup: "a request from before the hold",
+	}[f.point]
 	switch f.fault {
 	case FaultPause:
 		return fmt.Sprintf("the holder pauses for %s %s", size, where)
 	case FaultClockStep:
 		return fmt.Sprintf("the clock of %s steps by %s %s", strings.Join(s.targets(f), " and "), size, where)
 	case FaultCutOff:
+		if f.cut == holdsBack {
+			return fmt.Sprintf("the holder is cut off from the nodes for %s, which holds back %s", size, message)
+		}
 		return fmt.Sprintf("the holder is cut off from the nodes for %s %s", size, where)
 	case FaultCrash:
 		return fmt.Sprintf("a crash of %s %s, for %s (aof: %s)", strings.Join(s.targets(f), " and "), where, size, s.bounds.Crash.AOF)
@@ -179,10 +197,6 @@ func (s script) describe(f sizedFault) string {
 		}
 		return phrase
 	}
-	message := map[point]string{
-		atVote: "the reply to a vote", beforeRenewal: "a renewal", atRenewal: "the reply to a renewal",
-		atWrite: "the holder's write", atCleanup: "a request from before the hold",
-	}[f.point]
 	return fmt.Sprintf("%s arrives %s late", message, size)
 }
 

@@ -47,13 +47,22 @@ type placement struct {
 	// justInTime shortens the fault to the longest that the acquire survives. A longer one makes the
 	// client discard its vote, and may do less harm.
 	justInTime bool
-	// resets makes a cut refuse connections, so that calls fail at once and do not time out.
-	resets bool
+	// cut is what a cut-off does to messages.
+	cut cutEffect
 	// untilExpiry keeps nodes down until the lease is over, which no renewal can prevent.
 	untilExpiry bool
 	// onReplicas steps the clocks of the replicas, not of the primary.
 	onReplicas bool
 }
+
+type cutEffect int
+
+const (
+	// holdsBack delivers a message when the cut-off ends, as TCP does by retransmitting it.
+	holdsBack cutEffect = iota
+	drops               // calls time out
+	resets              // calls fail at once
+)
 
 // plan is a set-up with faults of different kinds.
 type plan struct {
@@ -117,11 +126,12 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 		add(renews, placement{point: afterRenewal})
 		add(d.topology.Replicates(), placement{point: atGrant, onReplicas: true})
 	case FaultCutOff:
-		add(renews, placement{point: beforeRenewal}, placement{point: beforeRenewal, resets: true})
-		add(renews, placement{point: atRenewal})
-		add(true, placement{point: atGrant, resets: true})
-		add(hasVote, placement{point: atVote}, placement{point: atVote, resets: true})
-		add(hasVote, placement{point: atVote, resets: true, justInTime: true})
+		add(renews, placement{point: beforeRenewal, cut: drops}, placement{point: beforeRenewal, cut: resets})
+		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal}, placement{point: atRenewal, cut: drops})
+		add(true, placement{point: atGrant, cut: resets})
+		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
+		add(hasVote, placement{point: atVote, cut: drops}, placement{point: atVote, cut: resets})
+		add(hasVote, placement{point: atVote, cut: resets, justInTime: true})
 	case FaultCrash:
 		add(true, placement{point: afterVote})
 		add(mayRenew, placement{point: afterVote, untilExpiry: true})
@@ -132,7 +142,7 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 		add(renews, placement{point: afterRenewal})
 	}
 	for i := range phases {
-		add(!hasVote && (fault == FaultPause || fault == FaultCutOff), placement{point: inWork, index: i})
+		add(!hasVote && (fault == FaultPause || fault == FaultCutOff), placement{point: inWork, index: i, cut: drops})
 	}
 	return all
 }
@@ -170,6 +180,10 @@ func isCompatible(su setup, chosen []placement, at placement) bool {
 	if at.point != atVote {
 		return true
 	}
-	// Two faults at the vote overlap, and one would move the grant at which a late clean-up is aimed.
-	return su == freeLock && !slices.ContainsFunc(chosen, func(other placement) bool { return other.point == atVote })
+	// A pause at the vote overlaps with another fault there, and does not add to it.
+	overlaps := func(other placement) bool {
+		return other.point == atVote && (other.fault == FaultPause || at.fault == FaultPause)
+	}
+	// Any fault at the vote would move the grant at which a late clean-up is aimed.
+	return su == freeLock && !slices.ContainsFunc(chosen, overlaps)
 }

@@ -75,6 +75,17 @@ func (s script) hasEarlierHold() bool {
 	return s.setup == afterOwnHold || s.setup == freeLock && s.voters() > 1
 }
 
+// holderStart is within the opener's hold if the holder is to be refused, and otherwise after it.
+func (s script) holderStart() time.Duration {
+	switch {
+	case s.setup == afterRefusal:
+		return briefHold * 3 / 4
+	case s.hasOpener():
+		return 4 * briefHold
+	}
+	return 0
+}
+
 func (s script) rivalName() string {
 	if s.hasOpener() {
 		return cluster.ClientName(3)
@@ -123,16 +134,12 @@ func (s script) workload() scenarios.Workload {
 	if s.isFenced {
 		w.Resource = scenarios.Guarded
 	}
-	var start time.Duration
 	if s.hasOpener() {
 		w.Clients[opener] = scenarios.ClientWorkload{Start: new(span(0)), Rounds: 1}
-		start = 4 * briefHold
 	}
-	own := scenarios.ClientWorkload{Rounds: 1, Hold: span(s.work)}
-	switch s.setup {
-	case afterRefusal:
-		start = briefHold / 2
-	case freeLock:
+	start := s.holderStart()
+	own := scenarios.ClientWorkload{Start: new(span(start)), Rounds: 1, Hold: span(s.work)}
+	if s.setup == freeLock {
 		own.Retry = span(10 * quickRetry)
 	}
 	if s.hasEarlierHold() {
@@ -144,7 +151,6 @@ func (s script) workload() scenarios.Workload {
 			own.Think = span(diskTime)
 		}
 	}
-	own.Start = new(span(start))
 	w.Clients[holder] = own
 	if s.rival > 0 {
 		rival := scenarios.ClientWorkload{Start: new(span(s.rival)), Rounds: 1}
@@ -179,10 +185,11 @@ func (s script) setupSteps() nemesis.Plan {
 	}
 	switch {
 	case s.setup == afterOwnHold && s.portable:
-		steps = append(steps, nemesis.Step{Fault: cut(holder, nodeNames(1, 1), cluster.Reset), For: span(4*briefHold + quickRetry)})
+		steps = append(steps, nemesis.Step{Fault: cut(holder, nodeNames(1, 1), cluster.Reset), For: span(s.holderStart() + quickRetry)})
 	case s.setup == afterOwnHold: // the first hold lacks n1's vote, so the second can get it before the release arrives
 		steps = append(steps, nemesis.Step{Fault: nemesis.Strike{Client: holder, Node: firstNode, Deed: cluster.LoseRequest}})
-	case s.setup == freeLock && s.isFenced:
+	}
+	if s.isFenced {
 		steps = append(steps, s.unequalCounters()...)
 	}
 	minority, when := nodeNames(s.quorum()+1, s.nodes), s.atAcquire()
@@ -198,15 +205,24 @@ func (s script) setupSteps() nemesis.Plan {
 	return steps
 }
 
-// unequalCounters gives each hold another majority. A fence fails only if two holders get the same token,
-// and tokens from a counter on each node repeat only if the counters differ.
+// unequalCounters keeps each pivot out of one earlier hold. A fence fails only if two holders get the same
+// token, and tokens from a counter on each node repeat only if the pivots' counters are behind.
 func (s script) unequalCounters() nemesis.Plan {
-	steps := nemesis.Plan{{Fault: cut(opener, nodeNames(1, 1), cluster.Reset)}}
-	if others := nodeNames(s.pivots()+1, s.quorum()); s.rival > 0 && len(others) > 0 {
-		steps = append(steps, nemesis.Step{Fault: cut(s.rivalName(), others, cluster.Reset)})
+	var steps nemesis.Plan
+	exclude := func(client string, from, to int, lasts time.Duration) {
+		if from <= to {
+			steps = append(steps, nemesis.Step{Fault: cut(client, nodeNames(from, to), cluster.Reset), For: span(lasts)})
+		}
 	}
-	if s.pivots() == 2 {
-		steps = append(steps, nemesis.Step{Fault: cut(holder, nodeNames(2, 2), cluster.Reset), For: span(diskTime / 2)})
+	switch s.setup {
+	case freeLock:
+		exclude(opener, 1, 1, 0)
+		exclude(holder, 2, s.pivots(), diskTime/2)
+	case afterOwnHold: // the holder's first hold lacks n1
+		exclude(opener, 2, s.pivots(), 0)
+	}
+	if s.rival > 0 {
+		exclude(s.rivalName(), s.pivots()+1, s.quorum(), 0)
 	}
 	return steps
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/cluster"
 )
 
 // Search answers questions about one lock. It remembers its runs, so related questions are cheap. It
@@ -134,6 +136,9 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 	}
 	if asked.Failover != b.Failover {
 		r.Assumptions = append(r.Assumptions, "the nodes of a quorum lock have no replicas, so none fails over")
+	}
+	if b.Failover.Lag > 0 && r.Topology == cluster.Sentinel {
+		r.Assumptions = append(r.Assumptions, "your sentinels fail over no faster than these, in 2 to 3 seconds")
 	}
 	if asked.TTL != b.TTL {
 		r.Assumptions = append(r.Assumptions, "the lock has its fixed TTL of "+TTL.Format(b.Get(TTL)))

@@ -51,12 +51,14 @@ type opening struct {
 type command struct {
 	at         time.Duration
 	node, name string
-	// nth counts the commands of that name, as a strike does.
-	nth int
+	// call fires at the holder's last call before the command, and nth counts the commands of that name
+	// since then. A strike cannot count from the start: it also counts requests that the trace lacks.
+	call nemesis.Trigger
+	nth  int
+	// isPrompt reports whether the command followed its call at once.
+	isPrompt bool
 	// trigger fires when the node has executed the command.
 	trigger nemesis.Trigger
-	// call fires at the call that sent the command. It is zero unless the command followed at once.
-	call nemesis.Trigger
 }
 
 // timelineReader builds a timeline from the events of a history, in their order.
@@ -119,6 +121,7 @@ func (r *timelineReader) readOp(at time.Duration, op *history.Op) {
 	trigger.Nth = r.ops[trigger]
 	if op.Type == history.Invoke {
 		r.call, r.calledAt = trigger, at
+		clear(r.commands)
 	}
 	switch {
 	case op.F == history.Acquire && op.Type == history.Invoke && (r.asked == 0 || r.released > 0):
@@ -227,11 +230,11 @@ func (r *timelineReader) readCommand(ev history.Event) {
 	}
 	r.commands[s.Node+s.Cmd]++
 	trigger.Nth = r.ops[trigger]
-	c := command{at: at, node: s.Node, name: s.Cmd, nth: r.commands[s.Node+s.Cmd], trigger: trigger}
-	r.last = &c
-	if at-r.calledAt < sameMoment && !r.isHolding() {
-		c.call = r.call
+	c := command{
+		at: at, node: s.Node, name: s.Cmd, trigger: trigger,
+		call: r.call, nth: r.commands[s.Node+s.Cmd], isPrompt: at-r.calledAt < sameMoment,
 	}
+	r.last = &c
 	if !hasEffect {
 		return
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -40,6 +42,8 @@ func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witn
 	scenario := sc.scenario(s.lock.Job.Lock)
 	scenario.Name = string(harm)
 	scenario.About = capitalize(strings.Join(append([]string{w.Setup}, w.Steps...), "; ")) + "."
+	// Its clients stop after one hold, so a replay without harm would otherwise count as inconclusive.
+	scenario.Expect = scenarios.Expect{scenarios.Default: {checks.Liveness: string(checker.Unknown)}}
 	w.Portable = len(scenario.Nemesis.Missing(portableAbilities)) == 0
 	body, err := scenarios.Encode(scenario)
 	if err != nil {
