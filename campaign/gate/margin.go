@@ -130,7 +130,11 @@ func marginOf(m *margin, result *bounds.Result) *judge.Margin {
 	for _, d := range result.Bounds.Dimensions() {
 		out.Tested = append(out.Tested, d.Label()+" "+d.Format(result.Bounds.Get(d)))
 	}
-	out.Tested = append(out.Tested, text.Nodes(result.Nodes))
+	nodes := text.Nodes(result.Nodes)
+	if result.Topology.Replicates() {
+		nodes += fmt.Sprintf(" (%s)", result.Topology)
+	}
+	out.Tested = append(out.Tested, nodes)
 	verdicts := map[bounds.Verdict]checker.Verdict{
 		bounds.NoHarmFound: checker.Pass, bounds.Unsafe: checker.Violation, bounds.Unknown: checker.Unknown,
 	}
@@ -141,8 +145,8 @@ func marginOf(m *margin, result *bounds.Result) *judge.Margin {
 				h.Faults = append(h.Faults, string(fault))
 			}
 			h.Scenario = w.Scenario
-			steps := slices.Concat([]string{w.Setup}, w.Steps, []string{w.Outcome})
-			h.Summary = fmt.Sprintf("With a margin of %s, %s.", judge.Percent(m.percent), strings.Join(steps, "; "))
+			steps := strings.Join(append([]string{w.Setup}, w.Steps...), "; ")
+			h.Summary = fmt.Sprintf("With a margin of %s, %s. Result: %s.", judge.Percent(m.percent), steps, a.Harm.Label())
 		}
 		out.Harms = append(out.Harms, h)
 	}
