@@ -42,6 +42,8 @@ func everyFault() []nemesis.Fault {
 	return []nemesis.Fault{
 		nemesis.Pause{Client: "c2"}, nemesis.Pause{}, nemesis.Crash{Client: "holder"}, nemesis.Cancel{Client: "c1"},
 		nemesis.ClientClock{Client: "c2", Jump: nemesis.TTLs(-2)},
+		nemesis.ClientClock{Client: "c2", Rate: 0.9}, nemesis.Strike{Node: cluster.Resource, Deed: cluster.LoseReply},
+		nemesis.Evict{Node: []string{"n1"}, Key: "lock:{orders}, #1"},
 		nemesis.Stall{Node: []string{"n1", "n2"}},
 		nemesis.Cut{From: []string{"c1"}, To: []string{"n1"}, Direction: nemesis.Replies, Mode: cluster.Reset},
 		nemesis.Partition{Groups: [][]string{{"c1", "n1"}, {"c2", "n2", "n3"}}, Asymmetric: true, Mode: cluster.Drop},
@@ -68,6 +70,7 @@ func TestFaultsAndTriggersReadBackEqual(t *testing.T) {
 	made.Workload.Extend, made.Workload.Stagger = nemesis.Span{}, nemesis.Span{}
 	made.Workload.LockTTL, made.Workload.ExtendTTL = LockTTL{Given: true}, LockTTL{Given: true, TTL: -5 * time.Second}
 	made.Workload.LockRetries, made.Workload.LockTokens = LockRetries{Given: true}, Prefixes
+	made.Workload.Clients = map[string]ClientWorkload{"c1": {Start: &nemesis.Span{}, Rounds: 2}, "c2": {Hold: nemesis.TTLs(2)}}
 	made.Final.Heal = false
 	made.Expect = Expect{"no": {"exclusion": "overrun", "liveness": "any"}, Default: {}}
 	triggers := []nemesis.Trigger{
@@ -155,5 +158,27 @@ func TestLockRetries(t *testing.T) {
 	prefixes := Workload{LockTokens: Prefixes}
 	if a, b := prefixes.TokenOf(0), prefixes.TokenOf(1); a == b || !strings.HasPrefix(b, a) {
 		t.Errorf("%q and %q", a, b)
+	}
+}
+
+func TestEncodeOmitsDefaults(t *testing.T) {
+	const file = `name: x
+about: A test.
+topology: single
+clients: 3
+locks: [basic]
+workload: {hold: 1s, think: 0s}
+length: 3ttl
+nemesis:
+  - when: {op: acquire, type: ok}
+    cut: {from: [c1], to: [n1]}
+    for: 1ttl
+`
+	s, err := Parse("x.yaml", []byte(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text, err := Encode(s); err != nil || string(text) != file {
+		t.Errorf("%v:\n%s", err, text)
 	}
 }

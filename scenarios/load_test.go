@@ -38,6 +38,9 @@ var bad = []struct {
 	{name: "a name in a name", file: head("workload: {locks: [orders, orders-2]}\n"), schemaTakes: true},
 	{name: "order of one lock", file: head("workload: {order: opposite}\n"), schemaTakes: true},
 	{name: "no patience", file: head("workload: {impatient: c1, patience: 0}\n"), schemaTakes: true},
+	{name: "workload of no client", file: head("workload: {clients: {c4: {rounds: 1}}}\n"), schemaTakes: true},
+	{name: "no rounds", file: head("workload: {clients: {c1: {rounds: 0}}}\n")},
+	{name: "start after the end", file: head("workload: {clients: {c1: {start: 3ttl}}}\n"), schemaTakes: true},
 	{name: "key in a list item", file: head("nemesis:\n  - when: {at: 1ttl, nht: 2}\n    pause: {}\n")},
 	{name: "workload key", file: head("workload:\n  hold: 1ttl\n  thnik: 1ttl\n")},
 	{name: "snake case", file: head("coverage: {fault_overlaps_op: true}\n")},
@@ -97,6 +100,8 @@ var badSteps = []struct {
 	schemaTakes bool
 }{
 	{name: "unknown fault", step: "{when: {at: 0}, puase: {}}"},
+	{name: "command of the resource", step: "{when: {at: 0}, strike: {node: resource, command: SET, deed: lose-reply}}", schemaTakes: true},
+	{name: "client clock with both", step: "{when: {at: 0}, client-clock: {jump: 1s, rate: 2}}"},
 	{name: "no fault", step: "{when: {at: 0}}"},
 	{name: "two faults", step: "{when: {at: 0}, pause: {}, stall: {}}"},
 	{name: "no when", step: "{pause: {}}"},

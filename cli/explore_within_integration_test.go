@@ -1,0 +1,39 @@
+//go:build integration
+
+package cli
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
+)
+
+// TestExploreWithin follows a team that gets an answer, replays it, and takes the TTL that it names.
+func TestExploreWithin(t *testing.T) {
+	dir := t.TempDir()
+	explore := func(code int, flags ...string) result {
+		t.Helper()
+		return programIn(t, dir, nil, append([]string{"explore", "redlock", "--within", "example"}, flags...)...).want(t, code)
+	}
+	var r bounds.Result
+	if err := json.Unmarshal([]byte(explore(10, "--format", "json").out), &r); err != nil {
+		t.Fatal(err)
+	}
+	a := r.Answer(bounds.LostUpdate)
+	ttl, _ := a.Limit(bounds.TTL)
+	if r.Schema != bounds.ResultSchema || len(r.Others) == 0 || ttl.Status != bounds.LimitFound {
+		t.Fatalf("%+v", r)
+	}
+	replay := strings.Fields(a.Witness.Replay)[1:]
+	programIn(t, dir, nil, replay...).want(t, 10, "lost-update")
+	programIn(t, dir, nil, append(replay, "--ttl", "12s")...).want(t, 0)
+	for _, override := range [][]string{{"--ttl", bounds.TTL.Format(ttl.Value)}, {"--faults", "1"}, {"--nodes", "4"}} {
+		explore(0, append(override, "--quick", "--out", "")...).want(t, 0, "NO HARM FOUND", "Not tried: ").lacks(t, "Other locks")
+	}
+}
+
+func TestExploreWithinALockThatPanics(t *testing.T) {
+	program(t, nil, "explore", "unruly-panics", "--within", "example", "--faults", "0").want(t, 11, "UNKNOWN", "panicked")
+}

@@ -1,0 +1,28 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
+)
+
+func TestExploreWithinRefuses(t *testing.T) {
+	for name, args := range map[string][]string{
+		"a missing file":       {"redlock", "--within", "missing.yaml"},
+		"another search":       {"redlock", "--within", "example", "--drawn", "5"},
+		"markdown":             {"redlock", "--within", "example", "--format", "markdown"},
+		"too many faults":      {"redlock", "--within", "example", "--faults", "7"},
+		"nodes of a primary":   {"basic", "--within", "example", "--nodes", "3"},
+		"Redis Cluster":        {"basic", "--within", "example", "--topology", "cluster"},
+		"quick without a file": {"basic", "--quick"},
+	} {
+		t.Run(name, func(t *testing.T) { invoke(t, append([]string{"explore"}, args...)...).refuses(t, 64) })
+	}
+}
+
+func TestExplorePrintsTheExampleBounds(t *testing.T) {
+	r := invoke(t, "explore", "--print-bounds").want(t, 0)
+	if _, err := bounds.Parse("bounds.yaml", []byte(r.out)); err != nil {
+		t.Error(err)
+	}
+}

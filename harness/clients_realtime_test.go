@@ -1,0 +1,22 @@
+//go:build realtime
+
+package harness
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+func TestSingleClientsOnRealServers(t *testing.T) {
+	needs.Met(t, process.AvailableFor(cluster.Single))
+	s := parsed(t, strings.Replace(singleClients, "length: 2s", "length: 5s", 1)) // time for a busy machine
+	r := Run(t.Context(), Config{Scenario: s, Lock: entry(t, "basic"), Seed: 1, World: cluster.Process, Dir: t.TempDir()})
+	if r.Err != nil || len(r.Leaks) > 0 {
+		t.Fatal(r.Err, r.Leaks)
+	}
+	checkSingleClients(t, r.History)
+}

@@ -1,0 +1,56 @@
+//go:build integration
+
+package goapi
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/impl/basic"
+	"github.com/holdfast-io/holdfast/impl/redlock"
+)
+
+// withinVariable makes TestWithin run one of its configurations.
+const withinVariable = "HOLDFAST_WITHIN_CASE"
+
+func TestWithin(t *testing.T) {
+	const file, saved = "bounds.yaml", "testdata/holdfast/TestWithin/within/lock/two-holders.yaml"
+	cases := []struct {
+		name   string
+		config holdfast.Config
+		passes bool
+		want   string
+	}{
+		{"unsafe", holdfast.Config{New: redlock.New, Quorum: true, Within: file}, false, `Config.Scenarios to "` + saved},
+		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1}, false, "while c1 still holds it"},
+		{"longer TTL", holdfast.Config{New: basic.New, Within: file, TTL: 12 * time.Second}, true, "NO HARM FOUND"},
+		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}}, false, "--- PASS: TestWithin/calm"},
+		{"missing file", holdfast.Config{New: basic.New, Within: "missing.yaml"}, false, "read bounds"},
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, file), []byte("{work: 5s, pause: 4s, clock-step: {by: 2s}}"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range cases {
+		switch os.Getenv(withinVariable) {
+		case c.name:
+			t.Setenv("HOLDFAST_TESTDATA", "")
+			holdfast.TestWith(t, c.config)
+		case "":
+			cmd := exec.Command(self, "-test.run=^TestWithin$", "-test.v")
+			cmd.Dir, cmd.Env = dir, append(os.Environ(), withinVariable+"="+c.name)
+			if out, err := cmd.CombinedOutput(); (err == nil) != c.passes || !strings.Contains(string(out), c.want) {
+				t.Errorf("%s: %v, want %q in:\n%s", c.name, err, c.want, out)
+			}
+		}
+	}
+}
