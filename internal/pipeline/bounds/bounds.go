@@ -7,10 +7,12 @@
 //
 //	file.go       the bounds file
 //	plan.go       where faults may strike
-//	scenario.go   the scenario of one run
-//	timeline.go   what a run's history shows of the hold
+//	scenario.go   the scenario of one run; faults.go has the steps of each fault
+//	resolve.go    the sizes and moments of a plan within given bounds
+//	observe.go    one run; timeline.go reads the hold from its history
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
+//	witness.go    the scenario that shows a harm
 package bounds
 
 import (

@@ -50,9 +50,14 @@ func (s script) trigger(at placement) nemesis.Trigger {
 	case atWrite:
 		return calm.atWrite
 	case inWork:
-		return after(calm.atGrant, s.bounds.TTL*time.Duration(at.index)/(2*phases))
+		return after(calm.atGrant, s.startOf(at.phase))
 	}
 	return calm.atGrant
+}
+
+// startOf returns the time from the grant to the start of a phase.
+func (s script) startOf(phase int) time.Duration {
+	return (s.bounds.TTL * time.Duration(phase-1) / phases).Truncate(time.Millisecond)
 }
 
 // stepsOf returns the steps that inject a fault.

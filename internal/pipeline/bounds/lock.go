@@ -3,6 +3,7 @@ package bounds
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -47,7 +48,7 @@ func NewLock(spec impl.Spec, runner runs.Runner, job store.Job) Lock {
 		case res.Recorded != nil:
 			return res.Recorded, nil
 		case len(res.Checks) > 0: // the run was skipped
-			return nil, errors.New(res.Checks[0].Reason)
+			return nil, fmt.Errorf("only the simulator can search bounds, and it refused: %s", res.Checks[0].Reason)
 		}
 		return nil, errors.New("the run has no history")
 	}

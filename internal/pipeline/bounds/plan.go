@@ -29,11 +29,11 @@ const (
 	afterRenewal
 	atWrite   // the holder has checked its lease for the last time
 	atCleanup // a command from before the hold
-	inWork    // a phase of the work, for a lock whose renewals cannot be seen
+	inWork    // a phase of the work
 )
 
-// phases is the number of points of the kind inWork. They divide half a TTL.
-const phases = 8
+// phases divide a TTL. If a lock's renewals cannot be seen, faults strike at each phase instead.
+const phases = 16
 
 // maxCleanups limits the commands from before the hold that are delayed. A waiter repeats the same few.
 const maxCleanups = 4
@@ -42,8 +42,10 @@ const maxCleanups = 4
 type placement struct {
 	fault Fault
 	point point
-	// index selects one of several points of the kinds atCleanup and inWork.
+	// index selects one of the points of the kind atCleanup.
 	index int
+	// phase, counted from 1, is when an inWork fault strikes, or when the work before an atWrite fault ends.
+	phase int
 	// justInTime shortens the fault to the longest that the acquire survives. A longer one makes the
 	// client discard its vote, and may do less harm.
 	justInTime bool
@@ -141,8 +143,9 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 		add(mayRenew, placement{point: atGrant, untilExpiry: true})
 		add(renews, placement{point: afterRenewal})
 	}
-	for i := range phases {
-		add(!hasVote && (fault == FaultPause || fault == FaultCutOff), placement{point: inWork, index: i, cut: drops})
+	for phase := 1; phase <= phases && !hasVote; phase++ {
+		add(fault == FaultPause || fault == FaultLateMessage, placement{point: atWrite, phase: phase})
+		add(fault == FaultCutOff, placement{point: inWork, phase: phase, cut: drops})
 	}
 	return all
 }
@@ -177,6 +180,9 @@ func plansOf(su setup, n int, b Bounds, calm *timeline, d deployment) []plan {
 
 // isCompatible reports whether a placement can add anything to those already chosen.
 func isCompatible(su setup, chosen []placement, at placement) bool {
+	if at.phase > 0 {
+		return !slices.ContainsFunc(chosen, func(other placement) bool { return other.phase > 0 })
+	}
 	if at.point != atVote {
 		return true
 	}

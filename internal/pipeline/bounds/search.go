@@ -73,8 +73,7 @@ func (s *Search) findHarm(ctx context.Context, b Bounds, harm Harm) (*evidence, 
 func (s *Search) decide(ctx context.Context, b Bounds, harm Harm) (*evidence, error) {
 	found, err := s.findHarm(ctx, b, harm)
 	if found != nil && !found.isHarm() {
-		return nil, fmt.Errorf("the bounds are too close to the limit: the lock is free %v before a hold ends, "+
-			"which no rival was fast enough to use", justAfter(found.missedBy))
+		return nil, fmt.Errorf("the bounds are too close to the limit: %s", found.nearMiss)
 	}
 	return found, err
 }

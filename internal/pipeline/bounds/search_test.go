@@ -57,6 +57,7 @@ var questions = []struct {
 	{"which is no harm in itself", "expiry-in-value", "work: 5s, pause: 4s", none, none},
 	{"two clients that ask at once", "looks-then-sets", "work: 1s", 0, 0},
 	{"renewals that cannot be seen", "untraced-watchdog", "work: 25s, pause: 7.5s", 1, 1},
+	{"still cover long work", "untraced-watchdog", "work: 12s, pause: 5.5s", none, none},
 }
 
 func TestVerdicts(t *testing.T) {
@@ -146,6 +147,7 @@ func TestWhatCannotBeDecidedIsUnknown(t *testing.T) {
 	}{
 		{"a run fails", "work: 1s, clock-step: {by: 1s}", failingWith(lockNamed(t, "basic"), "clock")},
 		{"the lock is never granted", "work: 1s", lockNamed(t, "never-granted")},
+		{"the worst moment cannot be seen", "work: 25s, pause: 6.7s", lockNamed(t, "untraced-watchdog")},
 		{"a near miss", "work: 9.902s", lockNamed(t, "redlock")},
 	} {
 		t.Run(c.name, func(t *testing.T) {

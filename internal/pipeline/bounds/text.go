@@ -13,6 +13,13 @@ import (
 // Label returns the harm as a noun phrase.
 func (h Harm) Label() string { return strings.ReplaceAll(string(h), "-", " ") }
 
+func (h Harm) withArticle() string {
+	if h == LostUpdate {
+		return "a " + h.Label()
+	}
+	return h.Label()
+}
+
 // Label returns the dimension as a noun phrase.
 func (d Dimension) Label() string {
 	switch d {
@@ -30,21 +37,22 @@ func (r *Result) Headline() string {
 	if r.Topology != cluster.Single && r.Topology != cluster.Independent {
 		subject += fmt.Sprintf(" (%s)", r.Topology)
 	}
-	harms := func(v Verdict, verb map[Harm]string, conjunction string) string {
+	harms := func(v Verdict, phrase func(Harm) string, conjunction string) string {
 		var phrases []string
 		for _, a := range r.Answers {
 			if a.Verdict == v {
-				phrases = append(phrases, verb[a.Harm])
+				phrases = append(phrases, phrase(a.Harm))
 			}
 		}
 		return strings.Join(phrases, conjunction)
 	}
 	switch r.Verdict {
 	case Unsafe:
-		can := harms(Unsafe, map[Harm]string{TwoHolders: "have two holders", LostUpdate: "lose an update"}, " and ")
+		verbs := map[Harm]string{TwoHolders: "have two holders", LostUpdate: "lose an update"}
+		can := harms(Unsafe, func(h Harm) string { return verbs[h] }, " and ")
 		return fmt.Sprintf("UNSAFE  %s can %s within your bounds.", subject, can)
 	case NoHarmFound:
-		showed := harms(NoHarmFound, map[Harm]string{TwoHolders: "two holders", LostUpdate: "a lost update"}, " or ")
+		showed := harms(NoHarmFound, Harm.withArticle, " or ")
 		return fmt.Sprintf("NO HARM FOUND within your bounds: no run of %s showed %s.", subject, showed)
 	}
 	return fmt.Sprintf("UNKNOWN  the search for %s is incomplete.", subject)
@@ -112,6 +120,9 @@ func (r *Result) writeAnswers(b *strings.Builder) {
 	}
 	var reasons []string
 	for _, a := range r.Answers {
+		if a.Verdict == NoHarmFound && r.Verdict != NoHarmFound {
+			fmt.Fprintf(b, "\nNo run showed %s.\n", a.Harm.withArticle())
+		}
 		if a.Verdict == Unknown && !slices.Contains(reasons, a.Reason) {
 			reasons = append(reasons, a.Reason)
 			fmt.Fprintf(b, "\nUnknown: %s\n", a.Reason)
@@ -131,7 +142,7 @@ func (r *Result) writeLimits(b *strings.Builder) {
 	for _, a := range answers {
 		against := ""
 		if len(r.Answers) > 1 {
-			against = map[Harm]string{TwoHolders: " against two holders", LostUpdate: " against a lost update"}[a.Harm]
+			against = " against " + a.Harm.withArticle()
 		}
 		writeLimitTable(b, a.Verdict, against, a.Limits)
 	}

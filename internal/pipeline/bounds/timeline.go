@@ -264,6 +264,11 @@ func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
 		// A renewal leaves the client up to a few round trips before a node executes it.
 		ends = append(ends, t.renewals[0].at-sameMoment, t.endOfLongestGap()-sameMoment)
 	}
+	if isWriteLate && t.vote == nil { // its renewals are not visible, and resume when a fault ends
+		for _, o := range t.openings {
+			ends = append(ends, o.at)
+		}
+	}
 	var work []time.Duration
 	for _, end := range ends {
 		if w := (end - t.began).Truncate(time.Millisecond); w > 0 && !slices.Contains(work, w) {
