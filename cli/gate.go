@@ -47,6 +47,9 @@ type gateFlags struct {
 	resource      resourceFlag
 }
 
+const marginHelp = `An item of a suite file with within: and margin: fails if the lock does harm within
+bounds that are harsher by that margin, whatever --fail-on and the baseline say.`
+
 func newGate(io streams) *cobra.Command {
 	var f gateFlags
 	standard := `every scenario against the locks
@@ -73,8 +76,7 @@ a baseline finding that no longer occurs is reported. Runs are never retried.
 The suite is read from --config, or from holdfast.yaml if it exists. Without a
 file, the built-in suite "standard" is used: ` + standard + `
 
-An item of a suite file with within: and margin: fails if the lock does harm within
-bounds that are harsher by that margin, whatever --fail-on and the baseline say.
+` + marginHelp + `
 
 --shard 2/5 runs the second of five shards; holdfast merge combines their results.
 Existing output files are deleted before the run, so a gate that cannot start leaves

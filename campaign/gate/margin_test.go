@@ -169,7 +169,8 @@ func TestNoBaselineAcceptsAMargin(t *testing.T) {
 		t.Errorf("of %d findings, the baseline got %v", len(failed.Findings), updated.Findings)
 	}
 	failed.Baseline = &reports.GateBaseline{Findings: failed.Cases[0].Findings}
-	if failed.Settle(); failed.ExitCode != judge.ExitViolation {
+	failed.Settle()
+	if failed.ExitCode != judge.ExitViolation {
 		t.Errorf("with its findings in the baseline, the gate exits with %d", failed.ExitCode)
 	}
 	// The way to accept less is a smaller margin.

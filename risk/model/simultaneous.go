@@ -72,7 +72,8 @@ func (s *Study) searchSimultaneous(ctx context.Context, a *Answer) *Simultaneous
 		answer: a, result: &Simultaneous{Searched: []string{}, Combinations: []Combination{}},
 	}
 	p.Progress = func() {
-		if s.addPlanned(1); s.Done != nil {
+		s.addPlanned(1)
+		if s.Done != nil {
 			s.Done()
 		}
 	}
