@@ -211,7 +211,9 @@ func TestSchemaNamesEveryKey(t *testing.T) {
 		want []string
 	}{
 		"the file": {doc.Properties, []string{"baseline", "name", "on", "runs", "seed", "seeds", "test", "ttl"}},
-		"an item":  {doc.Defs["item"].Properties, []string{"locks", "scenarios", "seed", "seeds", "topology", "ttl"}},
+		"an item": {doc.Defs["item"].Properties, []string{
+			"locks", "margin", "nemesis", "nemesis-interval", "scenarios", "seed", "seeds", "time-limit", "topology", "ttl", "within",
+		}},
 	} {
 		if got := slices.Sorted(maps.Keys(c.got)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", where, got, c.want)
