@@ -67,7 +67,12 @@ func nodeNames(from, to int) []string {
 	return names
 }
 
-func (s script) hasOpener() bool { return s.setup == afterRefusal || s.isFenced }
+// hasOpener reports whether another client holds the lock first: to refuse the holder, to load the script
+// of a release so that it is one message, or to advance the counters of a fence.
+func (s script) hasOpener() bool { return s.setup != freeLock || s.isFenced }
+
+// firstHold is the work of the holder's earlier hold.
+func (s script) firstHold() time.Duration { return min(10*briefHold, s.bounds.TTL/2) }
 
 // hasEarlierHold reports whether the holder has held the lock before. On several nodes it has, because a
 // partition costs more time on connections that are open.
@@ -144,7 +149,7 @@ func (s script) workload() scenarios.Workload {
 	}
 	if s.hasEarlierHold() {
 		// The first hold outlasts the window, so the second gets the whole work.
-		first := min(400*time.Millisecond, s.bounds.TTL/2)
+		first := s.firstHold()
 		w.Windows = []scenarios.Window{{Client: holder, To: span(start + first), Hold: span(first)}}
 		own.Rounds = 2
 		if s.setup == freeLock {
@@ -183,11 +188,12 @@ func (s script) setupSteps() nemesis.Plan {
 	if s.voters() <= s.quorum() {
 		return steps
 	}
-	switch {
-	case s.setup == afterOwnHold && s.portable:
-		steps = append(steps, nemesis.Step{Fault: cut(holder, nodeNames(1, 1), cluster.Reset), For: span(s.holderStart() + quickRetry)})
-	case s.setup == afterOwnHold: // the first hold lacks n1's vote, so the second can get it before the release arrives
-		steps = append(steps, nemesis.Step{Fault: nemesis.Strike{Client: holder, Node: firstNode, Deed: cluster.LoseRequest}})
+	if s.setup == afterOwnHold { // the first hold lacks n1's vote, so the second can get it before the release arrives
+		steps = append(steps, nemesis.Step{
+			When:  nemesis.Trigger{Op: history.Acquire, Type: history.Invoke, Client: holder},
+			Fault: nemesis.ErrorReply{Node: []string{firstNode}, Reply: "BUSY Redis is busy running a script"},
+			For:   span(s.firstHold() / 2),
+		})
 	}
 	if s.isFenced {
 		steps = append(steps, s.unequalCounters()...)

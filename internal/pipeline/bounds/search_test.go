@@ -126,6 +126,20 @@ func TestSave(t *testing.T) {
 	}
 }
 
+func TestWitnessesAreForRealServersWherePossible(t *testing.T) {
+	for bounds, want := range map[string]bool{
+		"work: 1s, late-message: 200ms":    true,
+		"work: 5s, crash: {aof: everysec}": true,
+		// Real servers cannot be crashed between a vote and the grant, which alone does harm here.
+		"work: 5s, crash: {aof: none, down-at-least: 5.05s}": false,
+	} {
+		w := New(lockNamed(t, "redlock")).Verdict(t.Context(), parse(t, bounds)).Answer(TwoHolders).Witness
+		if w == nil || w.Portable != want {
+			t.Errorf("%s: %+v", bounds, w)
+		}
+	}
+}
+
 // failingWith makes every run with a kind of fault fail.
 func failingWith(l Lock, kind string) Lock {
 	run := l.Run

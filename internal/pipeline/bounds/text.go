@@ -70,6 +70,9 @@ func (r *Result) Text() string {
 		if a.Witness.Replay != "" {
 			fmt.Fprintln(&b, "Replay:", a.Witness.Replay)
 		}
+		if !a.Witness.Portable {
+			fmt.Fprintln(&b, "Only the simulator can time the faults of this scenario.")
+		}
 	}
 	for _, assumption := range r.Assumptions {
 		fmt.Fprintf(&b, "Assumed: %s.\n", assumption)

@@ -16,7 +16,7 @@ import (
 // portableAbilities are the abilities that a search uses and real servers have.
 var portableAbilities = []cluster.Ability{
 	cluster.CanPauseClient, cluster.CanCut, cluster.CanDelay, cluster.CanJumpClock, cluster.CanRateClock,
-	cluster.CanKill, cluster.CanRestartKept, cluster.CanPromote,
+	cluster.CanKill, cluster.CanRestartKept, cluster.CanPromote, cluster.CanRefuseRequests,
 }
 
 // witness describes a harmful run. It prefers a scenario that real servers can run, with a rival that
