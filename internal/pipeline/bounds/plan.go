@@ -107,7 +107,8 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 	var all []placement
 	add := func(isPossible bool, placements ...placement) {
 		for _, at := range placements {
-			if at.fault = fault; isPossible {
+			at.fault = fault
+			if isPossible {
 				all = append(all, at)
 			}
 		}

@@ -188,7 +188,8 @@ func TestUnknownLimitIsNoPass(t *testing.T) {
 	if r.Verdict != NoHarmFound {
 		t.Fatal(r.Text())
 	}
-	if search.AddLimits(t.Context(), r, Pause); r.ExitCode() != judge.ExitUnknown {
+	search.AddLimits(t.Context(), r, Pause)
+	if r.ExitCode() != judge.ExitUnknown {
 		t.Errorf("exit code %d:\n%s", r.ExitCode(), r.Text())
 	}
 }

@@ -173,7 +173,8 @@ func (r *timelineReader) readKey(at time.Duration, ev *history.Server) {
 	}
 	_, existed := r.keys[ev.Node][ev.Key]
 	isDropped := existed && ev.PTTL == missing
-	if r.keys[ev.Node][ev.Key] = ev.PTTL; ev.PTTL == missing {
+	r.keys[ev.Node][ev.Key] = ev.PTTL
+	if ev.PTTL == missing {
 		delete(r.keys[ev.Node], ev.Key)
 	}
 	if isDropped || ev.Cmd == history.Promoted {

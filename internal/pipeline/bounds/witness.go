@@ -3,6 +3,7 @@ package bounds
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,15 +20,30 @@ var portableAbilities = []cluster.Ability{
 	cluster.CanKill, cluster.CanRestartKept, cluster.CanPromote, cluster.CanRefuseRequests,
 }
 
-// witness describes a harmful run. It prefers a scenario that real servers can run, with a rival that
-// keeps asking, because real time does not repeat to the millisecond.
+// robustForms returns variants of a harmful script that depend less on exact timing, the best first.
+// Real time does not repeat to the millisecond.
+func robustForms(exact script, t *timeline) []script {
+	polling := exact
+	polling.polls = true
+	portable := polling
+	portable.portable = true
+	// A rival or a late clean-up that is aimed at the grant would come too early if the acquire were slower.
+	const mostLeeway = 300 * time.Millisecond
+	relaxed, leeway := portable, min(exact.work/4, mostLeeway)
+	relaxed.rival = max(exact.rival, justAfter(t.granted+leeway))
+	if exact.setup != freeLock {
+		relaxed.faults = slices.Clone(exact.faults)
+		relaxed.faults[0].size = min((exact.faults[0].size + leeway).Round(grain), exact.bounds.LateMessage)
+	}
+	return []script{relaxed, portable, polling}
+}
+
+// witness describes a harmful run, in a form that real servers can replay if that does harm too.
 func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witness, error) {
 	sc := found.script
-	for _, portable := range []bool{true, false} {
-		robust := found.script
-		robust.portable, robust.polls = portable, true
-		if s.observe(ctx, robust).harms[harm] != "" {
-			sc = robust
+	for _, form := range robustForms(sc, s.observe(ctx, sc).timeline) {
+		if s.observe(ctx, form).harms[harm] != "" {
+			sc = form
 			break
 		}
 	}
