@@ -126,6 +126,20 @@ func TestSave(t *testing.T) {
 	}
 }
 
+func TestWitnessesAreForRealServersWherePossible(t *testing.T) {
+	for bounds, want := range map[string]bool{
+		"work: 1s, late-message: 200ms":    true,
+		"work: 5s, crash: {aof: everysec}": true,
+		// Real servers cannot be crashed between a vote and the grant, which alone does harm here.
+		"work: 5s, crash: {aof: none, down-at-least: 5.05s}": false,
+	} {
+		w := New(lockNamed(t, "redlock")).Verdict(t.Context(), parse(t, bounds)).Answer(TwoHolders).Witness
+		if w == nil || w.Portable != want {
+			t.Errorf("%s: %+v", bounds, w)
+		}
+	}
+}
+
 // failingWith makes every run with a kind of fault fail.
 func failingWith(l Lock, kind string) Lock {
 	run := l.Run
@@ -174,7 +188,8 @@ func TestUnknownLimitIsNoPass(t *testing.T) {
 	if r.Verdict != NoHarmFound {
 		t.Fatal(r.Text())
 	}
-	if search.AddLimits(t.Context(), r, Pause); r.ExitCode() != judge.ExitUnknown {
+	search.AddLimits(t.Context(), r, Pause)
+	if r.ExitCode() != judge.ExitUnknown {
 		t.Errorf("exit code %d:\n%s", r.ExitCode(), r.Text())
 	}
 }
