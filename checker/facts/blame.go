@@ -11,8 +11,8 @@ import (
 // Active returns the faults that were active at some time in [from, to].
 func (f *Facts) Active(from, to int64) []*Fault {
 	var out []*Fault
-	for i := range f.Faults {
-		if x := &f.Faults[i]; x.Start <= to && x.Stop >= from {
+	for x := range f.FaultsNear(from, to) {
+		if x.Start <= to && x.Stop >= from {
 			out = append(out, x)
 		}
 	}

@@ -208,6 +208,10 @@ func (n *node) observeRole() {
 	wasReplica := n.replica
 	n.stale = n.stale || synced && !n.synced // a full resynchronization replaces its data
 	n.refresh()
+	if wasReplica && role != redisadmin.Replica && n.stale {
+		n.logged = true // its keys cannot be read until its cluster is up, and it serves no client until then
+		return
+	}
 	n.replica, n.synced = role == redisadmin.Replica, synced
 	switch {
 	case wasReplica && !n.replica:
