@@ -107,6 +107,7 @@ docs: ## regenerate the command reference, the lists of scenarios and severities
 	$(GO) test -count 1 -tags integration ./internal/app ./tests/applications -run TestCausePages -update
 	$(GO) test -count 1 ./internal/testkit/causepage ./tests/released -update
 	./scripts/draw-finding.sh
+	./scripts/draw-safe-region.sh
 
 SITE ?= site
 site: ## the playground for any host of static files, in ./site

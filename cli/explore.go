@@ -67,6 +67,7 @@ func newExplore(io streams) *cobra.Command {
   holdfast explore redlock --nodes 5 --format markdown
   holdfast explore reference --faults 2 --budget 10m
   holdfast explore redlock --within example
+  holdfast explore redlock --within example --png region.png
   holdfast explore --print-bounds > bounds.yaml
   holdfast explore redlock --within bounds.yaml --ttl 15s`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -144,6 +145,9 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	const try = "holdfast explore --help"
 	if x.within.quick {
 		return usage("holdfast explore "+x.Lock+" --within example --quick", "--quick requires --within")
+	}
+	if cmd.Flags().Changed("png") {
+		return usage("holdfast explore "+x.Lock+" --within example --png region.png", "--png requires --within")
 	}
 	if err := cmp.Or(x.validateLock(cmd, d), notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn))); err != nil {
 		return err

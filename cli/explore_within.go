@@ -19,6 +19,7 @@ import (
 // withinFlags are the flags of explore that only a search within bounds has.
 type withinFlags struct {
 	file         string
+	png          string
 	quick        bool
 	printExample bool
 }
@@ -27,6 +28,7 @@ func (f *withinFlags) add(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.StringVar(&f.file, "within", "", `file with your bounds, or "example": search only within them, and print their limits`)
 	fl.BoolVar(&f.quick, "quick", false, "with --within, print only the verdict, without limits and other locks")
+	fl.StringVar(&f.png, "png", "", "with --within, file for a picture of the region in which no harm is found")
 	fl.BoolVar(&f.printExample, "print-bounds", false, "print the example of a file for --within, and exit")
 }
 
@@ -39,7 +41,7 @@ func (x *exploration) loadBounds(cmd *cobra.Command, d *dependencies) (b bounds.
 			return b, usage(try, "--%s does not apply to a search with --within", name)
 		}
 	}
-	if err := cmp.Or(notEmpty(cmd, "within"), notZero(cmd, "ttl"), x.validateLock(cmd, d)); err != nil {
+	if err := cmp.Or(notEmpty(cmd, "within", "png"), notZero(cmd, "ttl"), x.validateLock(cmd, d)); err != nil {
 		return b, err
 	}
 	if formats := []string{"text", "json"}; !slices.Contains(formats, x.format) {
@@ -58,7 +60,7 @@ func (x *exploration) loadBounds(cmd *cobra.Command, d *dependencies) (b bounds.
 	if err := b.Validate(); err != nil {
 		return b, usage(try, "%v", err)
 	}
-	return b, ensureOutputDir("--out", x.Out)
+	return b, cmp.Or(ensureOutputDir("--out", x.Out), x.within.checkPNG(try))
 }
 
 // searchesWithin creates the searches of one command, which share their workers and their progress.
@@ -69,14 +71,20 @@ type searchesWithin struct {
 	bar    *progress
 }
 
+// lock returns a lock, and whether the program has it.
+func (s searchesWithin) lock(name string) (bounds.Lock, bool) {
+	spec, ok := s.deps.Find(name)
+	s.job.Lock = name
+	return bounds.NewLock(spec, s.runner, s.job), ok
+}
+
 // of returns the search for a lock, or nil if the program does not have it.
-func (s searchesWithin) of(lock string) *bounds.Search {
-	spec, ok := s.deps.Find(lock)
+func (s searchesWithin) of(name string) *bounds.Search {
+	lock, ok := s.lock(name)
 	if !ok {
 		return nil
 	}
-	s.job.Lock = lock
-	search := bounds.New(bounds.NewLock(spec, s.runner, s.job))
+	search := bounds.New(lock)
 	search.Progress = s.bar.step
 	return search
 }
@@ -114,5 +122,6 @@ func exploreWithin(ctx context.Context, io streams, x exploration, b bounds.Boun
 	} else {
 		_, err = fmt.Fprint(io.out, result.Text())
 	}
-	return finalError(io, cmp.Or(err, unsaved), result.ExitCode())
+	files := withinFiles{searchesWithin: searches, exploration: x, search: search, asked: b, result: result}
+	return finalError(io, cmp.Or(err, unsaved, files.write(ctx, io)), result.ExitCode())
 }

@@ -11,10 +11,14 @@ import (
 type svg struct{ strings.Builder }
 
 // SVG returns the diagram as an inline SVG element, with its text escaped.
-func (d *Ladder) SVG() string {
+func (d *Ladder) SVG() string { return InlineSVG(Label, Point{d.Width, d.Height}, d.Draw) }
+
+// InlineSVG returns what a function draws as an inline SVG element, with its text escaped.
+func InlineSVG(label string, size Point, draw func(Pen)) string {
 	s := &svg{}
-	fmt.Fprintf(s, `<svg viewBox="0 0 %s %s" role="img" aria-label="%s">`, number(d.Width), number(d.Height), Label)
-	d.Draw(s)
+	fmt.Fprintf(s, `<svg viewBox="0 0 %s %s" role="img" aria-label="%s">`,
+		number(size.X), number(size.Y), html.EscapeString(label))
+	draw(s)
 	s.WriteString("</svg>")
 	return s.String()
 }

@@ -38,11 +38,13 @@ var (
 	purple = rgb(0x6f, 0x3a, 0xa0) // --purple
 	kept   = rgb(0xbf, 0xe5, 0xc9) // --hold
 	over   = rgb(0xf7, 0xbd, 0xb7) // --over
+	sky    = rgb(0xd3, 0xe4, 0xfb) // --c0
+	rose   = rgb(0xfd, 0xe9, 0xe7) // --bad-bg
 )
 
 var themed = map[color.NRGBA]string{
 	ink: "--fg", muted: "--muted", grid: "--line", paper: "--bg", band: "--band", good: "--ok", bad: "--bad",
-	warn: "--warn", blue: "--link", purple: "--purple", kept: "--hold", over: "--over",
+	warn: "--warn", blue: "--link", purple: "--purple", kept: "--hold", over: "--over", sky: "--c0", rose: "--bad-bg",
 
 	// The families of faults have the hues of Okabe and Ito's color-blind-safe palette, darkened for contrast.
 	rgb(0x00, 0x50, 0x8f): "--family-partition",

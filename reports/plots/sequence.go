@@ -20,10 +20,9 @@ func Sequence(gathered *facts.Facts, results []checker.Result) (Plot, bool) {
 	if !ok {
 		return Plot{}, false
 	}
-	return Plot{
-		Name: Story, Title: ladder.Label, Caption: l.Caption(), width: vg.Length(l.Width), height: vg.Length(l.Height),
-		draw: func(c draw.Canvas) { l.Draw(pen{c, vg.Length(l.Height)}) }, inline: l.SVG,
-	}, true
+	p := Drawing(Story, ladder.Label, ladder.Point{X: l.Width, Y: l.Height}, l.Draw)
+	p.Caption = l.Caption()
+	return p, true
 }
 
 // pen draws a ladder on a canvas, whose origin is at the bottom.

@@ -1,0 +1,152 @@
+// Package htmlpage renders the answer of a search within bounds as one self-contained HTML file, and its
+// parts for the playground. The output is deterministic, and has no script.
+package htmlpage
+
+import (
+	"context"
+	_ "embed" // the template and its styles
+	"errors"
+	"fmt"
+	"html/template"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds/region"
+	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/internal/view"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/reports/ladder"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+var (
+	//go:embed page.html
+	pageHTML string
+	// CSS has the styles of the parts.
+	//go:embed page.css
+	CSS string
+
+	layout = view.Template(pageHTML)
+)
+
+// Page is an answer with its pictures.
+type Page struct {
+	// Result may gain limits and other locks until the page is written.
+	Result *bounds.Result
+	// Region is nil if it was not searched. Hint then explains how to get it.
+	Region *region.Region
+	Hint   string
+
+	Witnesses []witness
+}
+
+// witness is a harmful run with its schedule.
+type witness struct {
+	*bounds.Witness
+	Harms []string
+	// Ladder is the sequence diagram, and Slim its form for narrow screens. Problem explains their absence.
+	Ladder, Slim     template.HTML
+	Caption, Problem string
+}
+
+// New returns the page of a result. It runs the scenario of each witness to draw its schedule.
+func New(ctx context.Context, lock bounds.Lock, r *bounds.Result) *Page {
+	p := &Page{Result: r}
+	var harms [][]string
+	var distinct []*bounds.Witness
+	for _, a := range r.Answers {
+		if a.Witness == nil {
+			continue
+		}
+		isSame := func(w *bounds.Witness) bool {
+			return w.Setup == a.Witness.Setup && slices.Equal(w.Steps, a.Witness.Steps)
+		}
+		i := slices.IndexFunc(distinct, isSame)
+		if i < 0 {
+			i, distinct, harms = len(distinct), append(distinct, nil), append(harms, nil)
+		}
+		if distinct[i] == nil || a.Harm == bounds.LostUpdate { // its run shows more
+			distinct[i] = a.Witness
+		}
+		harms[i] = append(harms[i], a.Harm.Label())
+	}
+	for i, found := range distinct {
+		w := witness{Witness: found, Harms: harms[i]}
+		if err := w.draw(ctx, lock, r.Bounds); err != nil {
+			w.Problem = err.Error()
+		}
+		p.Witnesses = append(p.Witnesses, w)
+	}
+	return p
+}
+
+func (w *witness) draw(ctx context.Context, lock bounds.Lock, b bounds.Bounds) error {
+	scenario, err := scenarios.Parse("witness", []byte(w.Scenario))
+	if err != nil {
+		return err
+	}
+	h, err := lock.Run(ctx, scenario, b.TTL)
+	if err != nil {
+		return err
+	}
+	results := checker.Judge(h)
+	diagram, ok := ladder.Of(facts.Gather(reports.Tame(h)), results)
+	if !ok || len(reports.Violated(results)) == 0 {
+		return errors.New("a second run of the scenario has not shown the harm")
+	}
+	w.Ladder, w.Slim, w.Caption = template.HTML(diagram.SVG()), template.HTML(diagram.Slim().SVG()), diagram.Caption()
+	return nil
+}
+
+// Title names the harms and the number of faults that they need.
+func (w witness) Title() string {
+	need := "with " + text.Count(len(w.Faults), "fault")
+	if len(w.Faults) == 0 {
+		need = "without any fault"
+	}
+	return strings.Join(w.Harms, " and ") + " " + need
+}
+
+// Write writes the whole page.
+func (p *Page) Write(w io.Writer) error {
+	if err := layout.Execute(w, p); err != nil {
+		return fmt.Errorf("write the page of the answer: %w", err)
+	}
+	return nil
+}
+
+// Part returns one part of the page as escaped HTML: "limits", "witnesses", "region" or "caveats".
+func (p *Page) Part(name string) (string, error) {
+	var b strings.Builder
+	err := layout.ExecuteTemplate(&b, "bounds-"+name, p)
+	return strings.TrimSpace(b.String()), err
+}
+
+// Policy returns the Content Security Policy.
+func (p *Page) Policy() string { return view.Policy }
+
+// Styles returns [CSS] for the template.
+func (p *Page) Styles() template.CSS { return template.CSS(CSS) }
+
+// Picture returns the region as SVG, whose text is escaped.
+func (p *Page) Picture() template.HTML { return template.HTML(p.Region.SVG()) }
+
+var styleOf = map[bounds.Verdict]struct{ label, class, cell string }{
+	bounds.Unsafe:      {"UNSAFE", "violation", "yes"},
+	bounds.NoHarmFound: {"NO HARM FOUND", "pass", "none found"},
+	bounds.Unknown:     {"UNKNOWN", "unknown", "unknown"},
+}
+
+// Summary returns the heading of the page.
+func (p *Page) Summary() view.Summary {
+	style := styleOf[p.Result.Verdict]
+	title := strings.TrimSpace(strings.TrimPrefix(p.Result.Headline(), style.label))
+	return view.Summary{
+		Label: style.label, Class: style.class, Title: strings.TrimSuffix(title, "."),
+		Subject: p.Result.Lock + " within bounds, " + text.Count(p.Result.Runs, "run") + " in the simulator",
+	}
+}
