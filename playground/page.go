@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/files/outfile"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds/htmlpage"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -39,6 +40,10 @@ var (
 	riskHTML string
 	//go:embed assets/risk.js
 	riskJS string
+	//go:embed assets/bounds.html
+	boundsHTML string
+	//go:embed assets/bounds.js
+	boundsJS string
 )
 
 // preset is a predefined set of choices, such as the strongest case for each side of the Redlock debate.
@@ -96,6 +101,7 @@ func pages(engine string) map[string][]byte {
 	return map[string][]byte{
 		"index.html": renderTemplate(indexHTML, engine), "play.js": []byte(commonJS + playJS),
 		"risk.html": renderTemplate(riskHTML, engine), "risk.js": []byte(commonJS + riskJS),
+		"bounds.html": renderTemplate(boundsHTML, engine), "bounds.js": []byte(commonJS + boundsJS),
 	}
 }
 
@@ -103,6 +109,7 @@ func renderTemplate(layout, engine string) []byte {
 	var b bytes.Buffer
 	err := template.Must(template.New("").Parse(layout)).Execute(&b, map[string]any{
 		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": presets, "Locks": locks(), "File": File, "Sliders": sliders,
+		"BoundSliders": boundSliders, "BoundsCSS": template.CSS(htmlpage.CSS),
 	})
 	if err != nil {
 		panic(err) // the template and its data are fixed
@@ -138,14 +145,20 @@ func Handler() http.Handler {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(Play(ctx, request))
 	}))
-	mux.Handle("POST /risk", limitConcurrency(func(ctx context.Context, w http.ResponseWriter, request []byte) {
+	mux.Handle("POST /risk", streamAnswers(Risk))
+	mux.Handle("POST /bounds", streamAnswers(Bounds))
+	return http.NewCrossOriginProtection().Handler(mux)
+}
+
+// streamAnswers returns a handler that sends each answer to a question as a line, as soon as it is known.
+func streamAnswers(ask func(ctx context.Context, request []byte, emit func([]byte), between func())) http.Handler {
+	return limitConcurrency(func(ctx context.Context, w http.ResponseWriter, request []byte) {
 		w.Header().Set("Content-Type", "application/x-ndjson")
-		Risk(ctx, request, func(line []byte) {
+		ask(ctx, request, func(line []byte) {
 			_, _ = w.Write(append(line, '\n')) // if the client has disconnected, ctx is canceled
 			_ = http.NewResponseController(w).Flush()
 		}, nil)
-	}))
-	return http.NewCrossOriginProtection().Handler(mux)
+	})
 }
 
 // limitConcurrency returns a handler that reads the request and calls answer, at most maxConcurrent at a time.

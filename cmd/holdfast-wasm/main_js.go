@@ -14,16 +14,25 @@ func main() {
 	debug.SetGCPercent(400) // little outlives a run, and the collector shares the only thread
 	exportAsync("holdfastPlay", answer)
 	exportAsync("holdfastAnswer", playground.Play)
-	js.Global().Set("holdfastRisk", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		go risk(args[0].String(), args[1], args[2])
-		return nil
-	}))
+	exportStream("holdfastRisk", playground.Risk)
+	exportStream("holdfastBounds", playground.Bounds)
 	select {} // stay alive as long as the page
 }
 
-// risk implements holdfastRisk(request, onEstimate, between). It calls onEstimate with each estimate.
-// After each run it passes a callback to between, and waits for it to be called with whether to continue.
-func risk(request string, onEstimate, between js.Value) {
+// question is a function that takes many runs, and emits better answers meanwhile.
+type question func(ctx context.Context, request []byte, emit func([]byte), between func())
+
+// exportStream exports a question as name(request, onAnswer, between).
+func exportStream(name string, ask question) {
+	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any {
+		go stream(ask, args[0].String(), args[1], args[2])
+		return nil
+	}))
+}
+
+// stream calls onAnswer with each answer. After each run it passes a callback to between, and waits for it to
+// be called with whether to continue.
+func stream(ask question, request string, onAnswer, between js.Value) {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	wanted := make(chan bool, 1)
@@ -32,7 +41,7 @@ func risk(request string, onEstimate, between js.Value) {
 		return nil
 	})
 	defer goOn.Release()
-	playground.Risk(ctx, []byte(request), func(e []byte) { onEstimate.Invoke(string(e)) }, func() {
+	ask(ctx, []byte(request), func(a []byte) { onAnswer.Invoke(string(a)) }, func() {
 		between.Invoke(goOn)
 		if !<-wanted {
 			stop()

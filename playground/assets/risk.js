@@ -1,40 +1,5 @@
-// The page asks an engine, which tells narrower estimates until the last is final. A new
-// question ends the one before it.
-const engines = {
-  worker() {
-    const worker = startWorker();
-    let last = 0, broken = null;
-    worker.addEventListener("error", (e) => fail(broken = e.message || "the simulator did not start"));
-    return (risk, signal) => {
-      if (broken) return fail(broken);
-      const id = ++last;
-      worker.onmessage = ({ data }) => {
-        if (data.id !== id || signal.aborted) return;
-        if (data.error) fail(data.error);
-        else show(JSON.parse(data.answer));
-      };
-      worker.postMessage({ id, risk });
-    };
-  },
-  server() {
-    return async (request, signal) => {
-      try {
-        const reader = (await post("risk", request, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
-        for (let rest = "", e = {}; !e.final;) {
-          const { value, done } = await reader.read();
-          signal.throwIfAborted();
-          if (done) throw new Error("holdfast serve has stopped");
-          const lines = (rest + value).split("\n");
-          rest = lines.pop();
-          for (const line of lines) show(e = JSON.parse(line));
-        }
-      } catch (problem) {
-        if (!signal.aborted) fail(problem.message);
-      }
-    };
-  },
-};
-const ask = engines[document.documentElement.dataset.engine]();
+// The engine gives narrower estimates until the last is final.
+const ask = streamFrom("risk", show);
 
 const sliders = [...form.querySelectorAll("input[type=range]")];
 const steps = (s) => s.dataset.steps.trim().split(" ").map(Number);
@@ -71,8 +36,6 @@ function play(moved) {
   const { signal } = asking = new AbortController();
   setTimeout(() => signal.aborted || ask(JSON.stringify({ lock, numbers }), signal), moved ? 150 : 0);
 }
-
-function fail(error) { show({ error, final: true }); }
 
 function show(e) {
   $("outcome").className = e.error ? "unknown" : "";

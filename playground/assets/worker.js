@@ -21,15 +21,16 @@ function breathe() {
   });
 }
 
-// A message is the choices of one run, or a question of how often, with a number that its
-// answers carry.
+// A message is the choices of one run, or a question on a topic that takes many runs, with a
+// number that its answers carry.
 let newest;
 onmessage = async ({ data }) => {
   const id = newest = data.id, tell = (answer) => postMessage({ id, answer });
   try {
     await ready;
-    if (!data.risk) tell(await holdfastAnswer(data));
-    else if (id === newest) holdfastRisk(data.risk, tell, (goOn) => breathe().then(() => goOn(id === newest)));
+    const stream = { risk: holdfastRisk, bounds: holdfastBounds }[data.topic];
+    if (!stream) tell(await holdfastAnswer(data));
+    else if (id === newest) stream(data.request, tell, (goOn) => breathe().then(() => goOn(id === newest)));
   } catch (problem) {
     postMessage({ id, error: String(problem.message || problem) });
   }

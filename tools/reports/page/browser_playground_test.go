@@ -120,6 +120,7 @@ func TestPlaygroundAlone(t *testing.T) {
 		t.Error("there is no picture while the simulator starts")
 	}
 	replayed(b, "")
+	tryBounds(b, s.URL+"/")
 	tryRisk(b, s.URL+"/", "holds")
 	sameInATerminal(b, program)
 }

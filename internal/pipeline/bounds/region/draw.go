@@ -1,6 +1,7 @@
 package region
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"unicode/utf8"
@@ -104,16 +105,17 @@ func (c *canvas) shade(vouches func(Point) bool, corner Point, fill ladder.Ink) 
 	c.pen.Fill(fill, append(outline, c.at(x, corner.Y))...)
 }
 
+// drawAxes draws the grid and the labels. The first tick may be -0, which a percentage would show.
 func (c *canvas) drawAxes() {
 	for _, tick := range chart.RoundTicks(0, c.X.top()) {
 		foot := c.at(tick.Value, 0)
 		c.pen.Line(gridInk, 0.3, nil, foot, c.at(tick.Value, c.Y.top()))
-		c.say(ladder.Muted, ladder.Middle, foot.X, foot.Y+10, c.X.Bound.Format(tick.Value))
+		c.say(ladder.Muted, ladder.Middle, foot.X, foot.Y+10, c.X.Bound.Format(math.Abs(tick.Value)))
 	}
 	for _, tick := range chart.RoundTicks(0, c.Y.top()) {
 		foot := c.at(0, tick.Value)
 		c.pen.Line(gridInk, 0.3, nil, foot, c.at(c.X.top(), tick.Value))
-		c.say(ladder.Muted, ladder.End, foot.X-6, foot.Y, c.Y.Bound.Format(tick.Value))
+		c.say(ladder.Muted, ladder.End, foot.X-6, foot.Y, c.Y.Bound.Format(math.Abs(tick.Value)))
 	}
 	c.pen.Line(ladder.Muted, 0.7, nil, c.at(0, 0), c.at(c.X.top(), 0))
 	c.pen.Line(ladder.Muted, 0.7, nil, c.at(0, 0), c.at(0, c.Y.top()))
@@ -172,7 +174,7 @@ func (c *canvas) reserveLine(from, to ladder.Point) {
 	steps := math.Ceil(math.Hypot(to.X-from.X, to.Y-from.Y)/4) + 1
 	for i := 0.0; i <= steps; i++ {
 		x, y := from.X+(to.X-from.X)*i/steps, from.Y+(to.Y-from.Y)*i/steps
-		c.taken = append(c.taken, box{x - 1, y - 1, x + 1, y + 1})
+		c.taken = append(c.taken, box{x - 2, y - 2, x + 2, y + 2})
 	}
 }
 
@@ -253,24 +255,31 @@ func (c *canvas) sayWithin(t ladder.Text, area box, avoided []box) bool {
 	return true
 }
 
-// nameArea labels the largest rectangle of a shaded area, if that has room.
+// nameArea labels a shaded area, in the largest of its rectangles that has room.
 func (c *canvas) nameArea(vouches func(Point) bool, corner Point, ink ladder.Ink, words string) {
-	var largest box
-	size := func(b box) float64 { return (b.right - b.left) * (b.bottom - b.top) }
+	var areas []box
 	for _, p := range c.Own.Points {
-		from, to := c.at(corner.X, corner.Y), c.at(p.X, p.Y)
-		b := box{min(from.X, to.X), min(from.Y, to.Y), max(from.X, to.X), max(from.Y, to.Y)}
-		if vouches(p) && size(b) > size(largest) {
-			largest = b
+		if from, to := c.at(corner.X, corner.Y), c.at(p.X, p.Y); vouches(p) {
+			areas = append(areas, box{min(from.X, to.X), min(from.Y, to.Y), max(from.X, to.X), max(from.Y, to.Y)})
 		}
 	}
-	t := ladder.Text{Ink: ink, Size: 11, Bold: true, Says: shortName(c.Own.Lock) + ": " + words}
-	for _, t.Says = range []string{t.Says, words} {
-		for _, down := range []float64{0.5, 0.3, 0.7, 0.15, 0.85} {
-			t.X, t.Y = (largest.left+largest.right)/2, largest.top+down*(largest.bottom-largest.top)
-			if c.sayWithin(t, largest, c.taken) {
-				return
+	size := func(b box) float64 { return (b.right - b.left) * (b.bottom - b.top) }
+	slices.SortStableFunc(areas, func(a, b box) int { return cmp.Compare(size(b), size(a)) })
+	t := ladder.Text{Ink: ink, Size: 11, Bold: true}
+	for _, t.Says = range []string{shortName(c.Own.Lock) + ": " + words, words} {
+		for _, area := range areas {
+			for _, place := range placesInArea {
+				t.X, t.Y = area.left+place.X*(area.right-area.left), area.top+place.Y*(area.bottom-area.top)
+				if c.sayWithin(t, area, c.taken) {
+					return
+				}
 			}
 		}
 	}
+}
+
+// placesInArea are the preferred centers of a label, as shares of an area's width and height.
+var placesInArea = []ladder.Point{
+	{X: 0.5, Y: 0.5}, {X: 0.5, Y: 0.3}, {X: 0.5, Y: 0.7}, {X: 0.75, Y: 0.5}, {X: 0.25, Y: 0.5},
+	{X: 0.5, Y: 0.15}, {X: 0.5, Y: 0.85},
 }

@@ -7,7 +7,6 @@ package region
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
@@ -184,17 +183,19 @@ func (t tracer) shrink(ctx context.Context, b bounds.Bounds, a Axis, start float
 	for _, harm := range b.Harms {
 		b = b.With(a.Bound, value)
 		isHarmful, err := t.searcher.Harmful(ctx, b, harm)
-		if err != nil {
-			return start, t.boundary.fail(err)
-		}
-		if !isHarmful {
+		if !isHarmful && err == nil {
 			continue
 		}
+		// A value that is too close to its limit has no verdict, but the limit can still be found.
 		limit := t.searcher.Limit(ctx, b, harm, a.Bound)
+		isInRange := a.share(limit.Value) >= 0 && a.share(limit.Value) <= a.share(value)
 		switch {
+		case limit.Status == bounds.LimitFound && isInRange:
+		case err != nil:
+			return start, t.boundary.fail(err.Error())
 		case limit.Status == bounds.LimitUnknown:
-			return start, t.boundary.fail(errors.New(limit.Reason))
-		case limit.Status == bounds.LimitNone || a.share(limit.Value) < 0:
+			return start, t.boundary.fail(limit.Reason)
+		default:
 			return a.Mild, Harmful
 		}
 		value, kind = limit.Value, Edge
@@ -202,8 +203,8 @@ func (t tracer) shrink(ctx context.Context, b bounds.Bounds, a Axis, start float
 	return value, kind
 }
 
-func (b *Boundary) fail(err error) Kind {
-	b.Reason = cmp.Or(b.Reason, err.Error())
+func (b *Boundary) fail(reason string) Kind {
+	b.Reason = cmp.Or(b.Reason, reason)
 	return Unknown
 }
 

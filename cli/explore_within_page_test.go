@@ -1,0 +1,89 @@
+package cli
+
+import (
+	"encoding/json"
+	"image/png"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+// pageOfBounds runs a search within bounds for basic, and returns its output and the path of its page.
+func pageOfBounds(t *testing.T, dir, bounds string, flags ...string) (result, string) {
+	t.Helper()
+	file := filepath.Join(dir, "bounds.yaml")
+	if err := os.WriteFile(file, []byte(bounds), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	args := append([]string{"explore", "basic", "--within", file, "--out", dir, "--quiet"}, flags...)
+	return invoke(t, args...), filepath.Join(dir, "within", "basic", "report.html")
+}
+
+func wantInPage(t *testing.T, path string, present, absent []string) string {
+	t.Helper()
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, words := range present {
+		if !strings.Contains(string(page), words) {
+			t.Errorf("the page lacks %q", words)
+		}
+	}
+	for _, words := range absent {
+		if strings.Contains(string(page), words) {
+			t.Errorf("the page has %q", words)
+		}
+	}
+	return string(page)
+}
+
+func TestQuickPageOfBounds(t *testing.T) {
+	dir := t.TempDir()
+	r, path := pageOfBounds(t, dir, "{work: 5s, pause: 6s}", "--quick")
+	r.want(t, reports.ExitViolation, "Report: "+path)
+	present := []string{"UNSAFE", "with one fault", "LOST UPDATE", "holdfast run ", "Not tried", "without --quick"}
+	first := wantInPage(t, path, present, []string{`id="region"`, "<script"})
+
+	r, _ = pageOfBounds(t, dir, "{work: 5s, pause: 6s}", "--quick", "--format", "json")
+	if !json.Valid([]byte(r.out)) || !strings.Contains(r.errs, path) {
+		t.Errorf("the path must not spoil the JSON:\n%s%s", r.out, r.errs)
+	}
+	if again := wantInPage(t, path, nil, nil); again != first {
+		t.Error("the same question gives another page")
+	}
+
+	r, _ = pageOfBounds(t, dir, "{work: 5s, pause: 1s}", "--quick")
+	r.want(t, reports.ExitExpected)
+	wantInPage(t, path, []string{"NO HARM FOUND"}, []string{"UNSAFE", "LOST UPDATE"})
+}
+
+func TestPictureOfBounds(t *testing.T) {
+	dir := t.TempDir()
+	picture := filepath.Join(dir, "region.png")
+	r, path := pageOfBounds(t, dir, "{work: 11s, at-once: 0, harm: [two-holders]}", "--png", picture)
+	r.want(t, reports.ExitViolation, "Picture: "+picture)
+	present := []string{"without any fault", "basic: no harm found", "watchdog: no harm found in this range", "needs a TTL"}
+	wantInPage(t, path, present, []string{"unknown (", "Add --png"})
+	f, err := os.Open(picture)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	if _, err := png.Decode(f); err != nil {
+		t.Errorf("the picture is no PNG: %v", err)
+	}
+}
+
+func TestPictureOfBoundsIsRefused(t *testing.T) {
+	picture := filepath.Join(t.TempDir(), "region.png")
+	invoke(t, "explore", "basic", "--png", picture).want(t, exitUsage, "--png requires --within")
+	invoke(t, "explore", "basic", "--within", "example", "--out", "", "--quick", "--png", picture).want(t, exitUsage, "--quick")
+	r := invoke(t, "explore", "basic", "--within", "example", "--out", "", "--png", t.TempDir())
+	if r.code == 0 || r.out != "" || !strings.Contains(r.errs, "--png") {
+		t.Errorf("a directory must be refused before the search: exit code %d\n%s%s", r.code, r.out, r.errs)
+	}
+}
