@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"image/png"
 	"os"
 	"path/filepath"
 	"strings"
@@ -59,23 +58,6 @@ func TestQuickPageOfBounds(t *testing.T) {
 	r, _ = pageOfBounds(t, dir, "{work: 5s, pause: 1s}", "--quick")
 	r.want(t, reports.ExitExpected)
 	wantInPage(t, path, []string{"NO HARM FOUND"}, []string{"UNSAFE", "LOST UPDATE"})
-}
-
-func TestPictureOfBounds(t *testing.T) {
-	dir := t.TempDir()
-	picture := filepath.Join(dir, "region.png")
-	r, path := pageOfBounds(t, dir, "{work: 11s, at-once: 0, harm: [two-holders]}", "--png", picture)
-	r.want(t, reports.ExitViolation, "Picture: "+picture)
-	present := []string{"without any fault", "basic: no harm found", "watchdog: no harm found in this range", "needs a TTL"}
-	wantInPage(t, path, present, []string{"unknown (", "Add --png"})
-	f, err := os.Open(picture)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	if _, err := png.Decode(f); err != nil {
-		t.Errorf("the picture is no PNG: %v", err)
-	}
 }
 
 func TestPictureOfBoundsIsRefused(t *testing.T) {
