@@ -57,6 +57,7 @@ var questions = []struct {
 	{"which is no harm in itself", "expiry-in-value", "work: 5s, pause: 4s", none, none},
 	{"two clients that ask at once", "looks-then-sets", "work: 1s", 0, 0},
 	{"renewals that cannot be seen", "untraced-watchdog", "work: 25s, pause: 7.5s", 1, 1},
+	{"still cover long work", "untraced-watchdog", "work: 12s, pause: 5.5s", none, none},
 }
 
 func TestVerdicts(t *testing.T) {
@@ -125,6 +126,20 @@ func TestSave(t *testing.T) {
 	}
 }
 
+func TestWitnessesAreForRealServersWherePossible(t *testing.T) {
+	for bounds, want := range map[string]bool{
+		"work: 1s, late-message: 200ms":    true,
+		"work: 5s, crash: {aof: everysec}": true,
+		// Real servers cannot be crashed between a vote and the grant, which alone does harm here.
+		"work: 5s, crash: {aof: none, down-at-least: 5.05s}": false,
+	} {
+		w := New(lockNamed(t, "redlock")).Verdict(t.Context(), parse(t, bounds)).Answer(TwoHolders).Witness
+		if w == nil || w.Portable != want {
+			t.Errorf("%s: %+v", bounds, w)
+		}
+	}
+}
+
 // failingWith makes every run with a kind of fault fail.
 func failingWith(l Lock, kind string) Lock {
 	run := l.Run
@@ -146,6 +161,7 @@ func TestWhatCannotBeDecidedIsUnknown(t *testing.T) {
 	}{
 		{"a run fails", "work: 1s, clock-step: {by: 1s}", failingWith(lockNamed(t, "basic"), "clock")},
 		{"the lock is never granted", "work: 1s", lockNamed(t, "never-granted")},
+		{"the worst moment cannot be seen", "work: 25s, pause: 6.7s", lockNamed(t, "untraced-watchdog")},
 		{"a near miss", "work: 9.902s", lockNamed(t, "redlock")},
 	} {
 		t.Run(c.name, func(t *testing.T) {
