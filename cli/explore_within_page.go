@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -60,14 +59,14 @@ func (w withinFiles) write(ctx context.Context, io streams) error {
 	if x.format == "json" {
 		list = io.err
 	}
+	lock, _ := w.lock(x.Lock)                 // it has been searched
+	page := htmlpage.New(ctx, lock, w.result) // before the region, so that an interrupt leaves the schedule
 	w.bar = newExploreProgress(io.err, "the region of "+x.Lock, x.quiet)
 	w.search.Progress = w.bar.step
 	found, hint := w.findRegion(ctx)
 	w.bar.end()
 	var pageErr, pictureErr error
 	if x.Out != "" {
-		lock, _ := w.lock(x.Lock) // it has been searched
-		page := htmlpage.New(ctx, lock, w.result)
 		page.Region, page.Hint = found, hint
 		path := filepath.Join(x.Out, "within", infile.BaseName(x.Lock), "report.html")
 		if pageErr = writeAnswerPage(path, page); pageErr == nil {
@@ -76,15 +75,14 @@ func (w withinFiles) write(ctx context.Context, io streams) error {
 	}
 	switch {
 	case x.within.png == "":
-	case found == nil: // the exit code already reports an unknown or interrupted search
+	case found == nil && ctx.Err() != nil:
+		pictureErr = fmt.Errorf("%s was not written, because the search was interrupted", x.within.png)
+	case found == nil: // the exit code already reports an unknown verdict
 		fmt.Fprintf(io.err, "holdfast: %s was not written. %s\n", x.within.png, hint)
 	default:
 		if pictureErr = writeRegion(x.within.png, found); pictureErr == nil {
 			_, pictureErr = fmt.Fprintln(list, "Picture:", x.within.png)
 		}
-	}
-	if isCutShort := x.within.png != "" && found == nil && ctx.Err() != nil; isCutShort {
-		pictureErr = errors.New("interrupted")
 	}
 	return cmp.Or(pageErr, pictureErr)
 }
@@ -101,7 +99,7 @@ func (w withinFiles) findRegion(ctx context.Context) (found *region.Region, hint
 	case !slices.ContainsFunc(w.result.Answers, hasLimits) && ctx.Err() == nil:
 		return nil, "There is no picture, because the verdict is unknown."
 	case isSlow && !wantsPNG:
-		return nil, "Add --png FILE to get the picture of the region without harm. It takes about as long again."
+		return nil, "Add --png FILE to get the picture of the region without harm. That takes further runs."
 	case !wantsPNG:
 		found = region.Find(ctx, w.search, w.result, pointsOfPage)
 		hint = "Add --png FILE to get more points, and the limits of the other locks."
