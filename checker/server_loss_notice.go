@@ -74,11 +74,49 @@ func (f evidence) lossOf(a *facts.Acquisition, grants []*facts.Acquisition) (at 
 		return f.takenOver(a, grants)
 	}
 	for _, l := range a.Lapses {
-		if l.To-l.From > f.Slack() {
+		if l.To-l.From > f.Slack() && !f.wasUndoneUnseen(a, l) {
 			return l.From, l.Index, true
 		}
 	}
 	return 0, 0, false
+}
+
+// wasUndoneUnseen reports whether the servers brought a token back before its holder had to know of the loss, and
+// before any of the holder's commands missed it:
+//
+//	0    c1 is granted the lock on n1, and n2 has a copy
+//	2    n1 loses its data
+//	2.1  n2 is promoted
+//	3.3  c1's renewal succeeds
+func (f evidence) wasUndoneUnseen(a *facts.Acquisition, l facts.Lapse) bool {
+	if !l.Restored || l.To-l.From-f.Paused(a.Client, l.From, l.To) > f.noticeBound(a, l.From) {
+		return false
+	}
+	sent, _ := facts.SplitAt(f.Keys.Of(a.Client, l.Index, f.WatchEnd(a)), l.To)
+	return !slices.ContainsFunc(sent, func(s *facts.Touch) bool {
+		return s.Key == a.Key && !facts.IsError(s.Reply) && !facts.Carries(s.Before, a.Alias)
+	})
+}
+
+// noticeBound returns the time that a holder has to learn of a loss at a given time.
+func (f evidence) noticeBound(a *facts.Acquisition, at int64) int64 {
+	ttl := int64(f.History.Header.TTL)
+	if f.keptAway(a.Client, a.LeaseStart, at+ttl/2) {
+		return ttl
+	}
+	return ttl / 2
+}
+
+// lastMisled returns when a node that still had the token last renewed a lease that was lost at a given time, or that
+// time. The holder of a lock on a replaced primary has nothing to notice until then.
+func (f evidence) lastMisled(a *facts.Acquisition, at int64) int64 {
+	_, sent := facts.SplitAt(f.Keys.Of(a.Client, a.DoneIndex, f.WatchEnd(a)), at)
+	for _, s := range slices.Backward(sent) {
+		if f.OneCounts() && s.Key == a.Key && s.Wrote() && f.findsOriginal(a, s) {
+			return s.T
+		}
+	}
+	return at
 }
 
 // takenOver returns when another client was granted the lock during a holder's belief. Without a
@@ -112,14 +150,11 @@ func (f evidence) takenOver(a *facts.Acquisition, grants []*facts.Acquisition) (
 }
 
 func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, bool) {
-	ttl := int64(f.History.Header.TTL)
-	bound := ttl / 2
-	if f.keptAway(a.Client, a.LeaseStart, at+bound) {
-		bound = ttl
-	}
-	kind, seen, since := NoNotice, -1, at
+	known := f.lastMisled(a, at)
+	bound := f.noticeBound(a, known)
+	kind, seen, since := NoNotice, -1, known
 	for _, i := range a.Looks {
-		if t := f.History.Events[i].T; t-f.Paused(a.Client, at, t) > at+bound+f.Slack() {
+		if t := f.History.Events[i].T; t-f.Paused(a.Client, known, t) > known+bound+f.Slack() {
 			seen = i
 			break
 		}
@@ -127,8 +162,8 @@ func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, b
 	if seen < 0 && a.Noticed >= 0 {
 		// It may have been inside a call up to the event before the notice.
 		t := f.History.Events[a.Noticed].T
-		if t-f.Paused(a.Client, at, t) > max(at, a.Quiet)+bound+f.Slack() {
-			kind, seen, since = LateNotice, a.Noticed, max(at, a.Quiet)
+		if t-f.Paused(a.Client, known, t) > max(known, a.Quiet)+bound+f.Slack() {
+			kind, seen, since = LateNotice, a.Noticed, max(known, a.Quiet)
 		}
 	}
 	if seen < 0 {
@@ -145,14 +180,14 @@ func (f evidence) unnoticed(a *facts.Acquisition, at int64, cause int) (Found, b
 	}
 	return Found{Kind: kind, Ops: ops, Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: cause, RoleAnswer: seen},
 		suspects: f.Active(a.LeaseStart, t),
-		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: at, To: t}, by: t - f.Paused(a.Client, at, t) - since - bound - f.Slack()}},
+		late:     []overdue{{client: a.Client, Interval: facts.Interval{From: at, To: t}, by: t - f.Paused(a.Client, known, t) - since - bound - f.Slack()}},
 		Summary: fmt.Sprintf("%s lost %s at %s and %s at %s, %s later (bound %s).",
 			a.Client, f.TheLock(a.Lock), f.At(at), what, f.At(t), f.Long(t-at), f.At(bound))}, true
 }
 
 // noticeAfterExpiry finds a notice that came after the lease had run out and another client
 // had acquired the lock. An expiry is known in advance, so it gets none of the time that
-// noticing other losses takes, unless the client was paused or its clock was off.
+// noticing other losses takes, unless a pause of the client or an error of its clock accounts for the delay.
 //
 //	0    c1 is granted the lock, TTL 10, and is cut off
 //	10   its key expires, and c2 is granted the lock
@@ -164,9 +199,10 @@ func (f evidence) noticeAfterExpiry(a *facts.Acquisition, at int64, loss int, gr
 	}
 	reported := a.BeliefEnd
 	late := reported - max(at, a.Quiet) - f.Slack() // inside a call the holder cannot see the notice
-	impaired := f.Struck(a.LeaseStart, reported, func(x *facts.Fault) bool {
+	cost := f.CostIn(a.LeaseStart, reported, func(x *facts.Fault) bool {
 		return (x.Fault == "pause" || x.Fault == "client-clock") && slices.Contains(x.On, a.Client)
 	})
+	impaired := cost >= late || !f.IsNegligible(cost) && cost >= late-int64(f.History.Header.TTL)/facts.TTLTolerance
 	granted, rival, taken := f.takenOver(a, grants)
 	if late <= 0 || impaired || !taken || rival < loss {
 		return Found{}, false
@@ -196,12 +232,16 @@ func (f evidence) releasedWithoutNotice(a *facts.Acquisition) bool {
 }
 
 // releasedInGoodTime reports whether a release succeeded when the lock had no reason to doubt its
-// lease: the first TTL was far from over, and no fault but a brief delay had occurred.
+// lease: the first TTL was far from over, and no fault but a brief delay had affected the hold.
 func (f evidence) releasedInGoodTime(a *facts.Acquisition) bool {
 	ttl := int64(f.History.Header.TTL)
-	return a.ReleaseOutcome == history.OK && a.ReleaseDone <= a.Invoked+ttl*2/3 && !f.Struck(0, a.ReleaseDone, func(x *facts.Fault) bool {
-		return !strings.HasPrefix(f.History.Events[x.StartIndex].Nemesis.Deed, "delay-") || x.Start < a.ReleaseDone-ttl/20
-	})
+	raisesDoubt := func(x *facts.Fault) bool {
+		deed := f.History.Events[x.StartIndex].Nemesis.Deed
+		isBriefDelay := strings.HasPrefix(deed, "delay-") && x.Start >= a.ReleaseDone-ttl/20
+		return !isBriefDelay && f.Concerns(x, a.Client)
+	}
+	isEarly := a.ReleaseOutcome == history.OK && a.ReleaseDone <= a.Invoked+ttl*2/3
+	return isEarly && !f.StillImpaired(a.Invoked, a.ReleaseDone, raisesDoubt)
 }
 
 // noticeInRelease finds a loss notice during such a release.

@@ -28,7 +28,10 @@ func undeclaredMinHold(h *history.History) string {
 			continue
 		}
 		at := lastCommandOf(h.Events[:i], e.Op)
-		if at < 0 || !shortensExpiry(h.Events[:at], h.Events[at], margin) {
+		if at < 0 || renewsInFull(h.Events[at].Server, h.Header.TTL) {
+			continue
+		}
+		if !shortensExpiry(h.Events[:at], h.Events[at], margin) {
 			continue
 		}
 		grant := slices.IndexFunc(h.Events, func(g history.Event) bool {
@@ -56,6 +59,17 @@ func lastCommandOf(events []history.Event, release *history.Op) int {
 		}
 	}
 	return -1
+}
+
+// renewsInFull reports whether a command leaves a whole TTL, as the release of a counted hold does. That is never the
+// rest of a minimum hold time, although it shortens an expiry that a node's clock has postponed:
+//
+//	0  HINCRBY, PEXPIRE 10000    the key lasts until 10
+//	1  the clock jumps back      the key lasts until 20
+//	2  HINCRBY, PEXPIRE 10000    the key lasts until 12
+func renewsInFull(s *history.Server, ttl time.Duration) bool {
+	const rounding = 2 * time.Millisecond
+	return (time.Duration(s.PTTL)*time.Millisecond - ttl).Abs() <= rounding
 }
 
 // shortensExpiry reports whether a command keeps its key for more than margin, with the same owner,
