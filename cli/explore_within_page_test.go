@@ -63,8 +63,9 @@ func TestQuickPageOfBounds(t *testing.T) {
 func TestPictureOfBoundsIsRefused(t *testing.T) {
 	picture := filepath.Join(t.TempDir(), "region.png")
 	invoke(t, "explore", "basic", "--png", picture).want(t, exitUsage, "--png requires --within")
-	invoke(t, "explore", "basic", "--within", "example", "--out", "", "--quick", "--png", picture).want(t, exitUsage, "--quick")
-	r := invoke(t, "explore", "basic", "--within", "example", "--out", "", "--png", t.TempDir())
+	r := invoke(t, "explore", "basic", "--within", "example", "--out", "", "--quick", "--png", picture)
+	r.want(t, exitUsage, "--quick")
+	r = invoke(t, "explore", "basic", "--within", "example", "--out", "", "--png", t.TempDir())
 	if r.code == 0 || r.out != "" || !strings.Contains(r.errs, "--png") {
 		t.Errorf("a directory must be refused before the search: exit code %d\n%s%s", r.code, r.out, r.errs)
 	}

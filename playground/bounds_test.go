@@ -89,7 +89,8 @@ func TestBoundsRefused(t *testing.T) {
 		"ttl: must be between":           {Lock: "basic"},
 		"bounds.yaml:3":                  boundsWith("redlock", map[string]float64{"nodes": 2.5}),
 	} {
-		if answers := askBounds(t, q, 0); len(answers) != 1 || !answers[0].Final || !strings.Contains(answers[0].Error, want) {
+		answers := askBounds(t, q, 0)
+		if len(answers) != 1 || !answers[0].Final || !strings.Contains(answers[0].Error, want) {
 			t.Errorf("got %+v, want the error %q", answers, want)
 		}
 	}
