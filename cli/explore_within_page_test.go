@@ -44,7 +44,7 @@ func TestQuickPageOfBounds(t *testing.T) {
 	dir := t.TempDir()
 	r, path := pageOfBounds(t, dir, "{work: 5s, pause: 6s}", "--quick")
 	r.want(t, reports.ExitViolation, "Report: "+path)
-	present := []string{"UNSAFE", "with one fault", "LOST UPDATE", "holdfast run ", "Not tried", "without --quick"}
+	present := []string{"UNSAFE", "with 1 fault", "LOST UPDATE", "holdfast run ", "Not tried", "without --quick"}
 	first := wantInPage(t, path, present, []string{`id="region"`, "<script"})
 
 	r, _ = pageOfBounds(t, dir, "{work: 5s, pause: 6s}", "--quick", "--format", "json")
