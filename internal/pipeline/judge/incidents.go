@@ -155,7 +155,8 @@ func (r *Run) shorten(all []checker.Found) []checker.Found {
 	listed := map[group]int{}
 	for i, v := range all {
 		g := groups[i]
-		if listed[g]++; listed[g] == share {
+		listed[g]++
+		if listed[g] == share {
 			v.Unlisted = sizes[g] - share
 		}
 		if listed[g] <= share {

@@ -21,7 +21,8 @@ func overlapsIn(rounds int) *history.History {
 	var now int64
 	add := func(e history.Event) {
 		now += int64(10 * time.Millisecond)
-		if e.T = now; e.Server != nil {
+		e.T = now
+		if e.Server != nil {
 			e.Server.Node, e.Server.Key, e.Server.Clock = "n1", "a", now
 		}
 		h.Events = append(h.Events, e)

@@ -128,7 +128,8 @@ func (t *Trace) admittedAny(holds []*facts.Acquisition) (found Evidence) {
 			if found.Doubt == "" {
 				found = e
 			}
-			if excess--; excess <= 0 {
+			excess--
+			if excess <= 0 {
 				return found
 			}
 			break
