@@ -79,13 +79,13 @@ func (p *page) introduction(seeds int) {
 	p.b.WriteString("<!-- Written by holdfast study redlock. Change study/redlock*.go and run it again. -->\n\n")
 	p.heading(1, redlockTitle)
 	p.text(
-		"Redlock is a lock on several independent Redis servers. A client requests the same key on all of them and holds the "+
-			"lock, for a limited time, if a majority grants it. Its safety has been disputed since 2016. This page tests the claims of that debate one by one.",
-		"**Is it safe enough?** Redlock provides mutual exclusion as long as no node's clock jumps or runs much faster than the "+
-			"others, no node loses a grant, and no holder overruns its lease. Violating any one of these led to two holders in the "+
-			"runs below, and a delayed write caused damage without violating any. If two holders only waste work, a single Redis is "+
-			"as good and simpler. If they cause damage, no lease-based lock is enough: issue fencing tokens from a single source "+
-			"(Redlock's per-node counters are not one) and have the resource reject stale tokens.",
+		"Redlock is a lock on several independent Redis servers. A client requests the same key on all of them and holds the " +
+			"lock, for a limited time, if a majority grants it.",
+	)
+	p.rule()
+	p.heading(2, "The debate")
+	p.text(
+		"Redlock's safety has been disputed since 2016. The rest of this page tests the claims of that debate one by one.",
 		fmt.Sprintf("The parties are %s (2016), %s (2016; he wrote Redis and designed Redlock), and the %s as of 2026. Their claims are paraphrased.",
 			link("Martin Kleppmann", kleppmann), link("Salvatore Sanfilippo, called antirez", antirez), link("documentation of Redis", docs)),
 	)
@@ -99,7 +99,7 @@ func (p *page) introduction(seeds int) {
 			"moment. They do not estimate how often such a fault happens in production.**",
 		"**Two holders**: two clients believed at the same time that they held the lock. **A lost write**: the resource accepted "+
 			"a write from a client that had not read the latest version.",
-		"`redlock` is the published algorithm. `redlock-telling` also gives its holder a deadline a tenth of the TTL before "+
+		"`redlock` is the published algorithm, but for its reused value. `redlock-telling` also gives its holder a deadline a tenth of the TTL before "+
 			"expiry; `redlock-bare` and the `redlock-without-...` variants omit safeguards. `basic` is the common single-Redis lock, "+
 			"and `reference` is a correct one that renews its lease and notifies its holder when it expires. `+fence` adds fencing tokens.",
 		"To reproduce any row, run `holdfast run SCENARIO --lock LOCK`. Third-party locks and `holdfast study` "+
@@ -191,6 +191,8 @@ func instead(s Setting) string {
 func (p *page) reproduceSection() {
 	p.heading(2, "Reproducing the results")
 	p.text("The simulator is deterministic: the same seed gives a byte-identical run. One command generates this page. It fails and " +
-		"writes nothing if any result contradicts the text:")
+		"writes nothing if any result contradicts the text about the debate:")
 	p.block("sh", "holdfast study redlock --out docs/findings/redlock.md")
+	p.text("Tests check the rule against an exhaustive model of one hold, and repeat the three findings that follow it on real servers:")
+	p.block("sh", "go test -tags long -v ./tests/bounds")
 }

@@ -163,8 +163,9 @@ func kleppmannOnAcquiring() []Claim {
 				on("redlock-slow-votes", "redlock-without-node-timeout", Harm, Never),
 				on("redlock-slow-votes", "redlock", Harm, Never),
 			},
-			Shows: "Either of two safeguards is enough: a short per-node timeout, or the elapsed-time check after all replies have arrived. " +
-				"With neither, a client acquires the lock on expired votes.",
+			Shows: "Either of two safeguards prevents a grant on expired votes: a short per-node timeout, or the elapsed-time " +
+				"check after all replies have arrived. With the check alone, slow replies can still use up most of the " +
+				"lease, so the holder must finish in the time that remains.",
 			Right: "antirez, for Redlock as specified, which has both safeguards. " +
 				"Kleppmann, for an implementation that has neither.",
 		},
@@ -331,8 +332,8 @@ func docsOnDetails() []Claim {
 			Name: "How the nodes are asked", By: docs,
 			Says: "The nodes are asked in parallel, and after a failure the client waits for a random time.",
 			Untested: "holdfast's own Redlock asks the nodes sequentially, as older versions of the documentation described, and waits for a " +
-				"fixed time between attempts. Neither affects safety; with sequential requests, " +
-				"a dead node adds its timeout to every acquire.",
+				"fixed time between attempts. With sequential requests, each dead node adds its timeout " +
+				"to every acquire, which leaves that much less of the lease for the work.",
 			Right: "Nobody disputes it.",
 		},
 	}
