@@ -55,6 +55,9 @@ func (r *Report) Gaps(c *Case) []Gap {
 		}
 		return []Gap{{Reason: "not run: " + c.Reason, State: New, Runs: 1, Repeat: c.Repeat}}
 	}
+	if c.Margin != nil {
+		return marginGaps(c)
+	}
 	if gap, ok := r.secondReleaseGap(c); ok {
 		return []Gap{gap}
 	}
@@ -92,7 +95,8 @@ func (r *Report) gapState(g Gap) State {
 		return New
 	case r.Mode == ModeTest, r.Mode == ModeExplore:
 		return Tolerated
-	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(append(checks.Names(), CauseCheck), g.Check):
+	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check),
+		r.Mode == ModeAuto && g.Check == CauseCheck:
 		return Tolerated // the run was judged, and one check found nothing to judge in it
 	}
 	return New

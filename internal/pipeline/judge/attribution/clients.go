@@ -97,7 +97,8 @@ func (t *Trace) Slight() int64 { return t.ttl / 400 }
 // least the given length. It returns nil if there is none. An empty node stands for any server.
 func (t *Trace) Hindrance(client, node string, from, to, least int64) *Fault {
 	x := t.faultDuring(from, to, func(x *Fault) bool {
-		return t.liesBetween(x, client, node) && (x.length() >= least || x.breaksConnections())
+		isEnough := x.length() >= least || x.breaksConnections()
+		return isEnough && t.liesBetween(x, client, node) && !t.hasFollowed(client, x, from, to)
 	})
 	if x != nil || node == "" {
 		return x
@@ -110,6 +111,14 @@ func (t *Trace) Hindrance(client, node string, from, to, least int64) *Fault {
 	return t.faultDuring(idleSince, from, func(x *Fault) bool {
 		return idleSince > 0 && x.breaksConnections() && t.liesBetween(x, client, node)
 	})
+}
+
+// hasFollowed reports whether a fault replaced the primary before [from, to], and the client reached the new one.
+func (t *Trace) hasFollowed(client string, x *Fault, from, to int64) bool {
+	if !x.is(failover, history.Promotion) || len(x.On) != 2 || t.timeOf(x.StartIndex) > from+t.Slight() {
+		return false
+	}
+	return len(t.within(t.commands[link{client, x.On[1]}], x.Start, min(to, from+t.margin()))) > 0
 }
 
 // liesBetween reports whether a fault is on a client, on a node, or on a link between them.
@@ -186,7 +195,8 @@ func (t *Trace) Obstacle(client, node string, from, to, least int64) string {
 func (t *Trace) RenewalObstacle(o Overstay) string {
 	from, least := max(o.LeaseStart, o.Ended-t.ttl), t.ttl/50
 	obstacle := func(node string) string {
-		if x := t.Hindrance(o.Client, node, from, o.EndedBy, least); x != nil && x.length() < least && !t.hasRenewal && o.Key != "" {
+		x := t.Hindrance(o.Client, node, from, o.EndedBy, least)
+		if x != nil && x.length() < least && !t.hasRenewal && o.Key != "" {
 			return t.Refusal(o.Client, node, from, o.EndedBy)
 		}
 		return t.Obstacle(o.Client, node, from, o.EndedBy, least)
@@ -222,12 +232,16 @@ func (t *Trace) indexAt(at int64) int {
 	return sort.Search(len(t.History.Events), func(i int) bool { return t.timeOf(i) > at })
 }
 
-// MissedReply returns a fault that lost or delayed the reply to one command of a client in [from, to], or nil.
-// An empty client stands for any.
+// MissedReply returns the fault that lost or delayed a node's reply to one command of a client in [from, to].
+// It returns nil if there is none, or if the client missed several replies.
 func (t *Trace) MissedReply(client, node string, from, to int64) *Fault {
-	return t.faultDuring(from, to, func(x *Fault) bool {
-		return x.missesReply() && x.length() >= t.Slight() && (client == "" || t.liesBetween(x, client, node))
+	missed := slices.DeleteFunc(t.faults.during(from, to), func(x *Fault) bool {
+		return !x.missesReply() || x.length() < t.Slight() || !t.liesBetween(x, client, "")
 	})
+	if len(missed) != 1 || !t.liesBetween(missed[0], client, node) {
+		return nil
+	}
+	return missed[0]
 }
 
 // CanceledRelease returns the fault that canceled the context of an acquisition's release, or nil.
@@ -275,7 +289,9 @@ func (t *Trace) PausedAfterWork(x *Fault) bool {
 // WrongClock returns a step of at least a twentieth of the TTL by which a client's clock was wrong during
 // [from, to], or nil.
 func (t *Trace) WrongClock(from, to int64) *Fault {
-	return t.faultDuring(from, to, func(x *Fault) bool { return x.is(clientClock) && max(x.amount, -x.amount) >= t.margin() })
+	return t.faultDuring(from, to, func(x *Fault) bool {
+		return x.is(clientClock) && max(x.amount, -x.amount) >= t.margin()
+	})
 }
 
 // Election returns a failover during [from, to] in which the servers chose the new primary, or nil.

@@ -1,6 +1,8 @@
 package attribution
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -109,10 +111,21 @@ func offset(s *facts.Touch) int64 { return s.Clock - s.T }
 func (t *Trace) stayOf(a *facts.Acquisition, node string, before int) *stay {
 	all := t.tokens.stays[tokenAt{facts.Place{Node: node, Key: a.Key}, a.Alias}]
 	n := sort.Search(len(all), func(i int) bool { return all[i].stored.Index >= before })
+	for n > 0 && t.isAnothers(all[n-1].stored, a) {
+		n--
+	}
 	if n == 0 || all[n-1].gone != nil && all[n-1].gone.Index < t.outermost(a).InvokeIndex {
 		return nil
 	}
 	return all[n-1]
+}
+
+// isAnothers reports whether a command after an acquisition's grant came from another one with the same token.
+func (t *Trace) isAnothers(s *facts.Touch, a *facts.Acquisition) bool {
+	if s.Client == "" || s.Index < a.DoneIndex {
+		return false
+	}
+	return s.Client != a.Client || s.Made() && t.AcquisitionAt(s.Index) != a
 }
 
 // outermost returns the hold that an acquisition re-enters, or the acquisition itself.
@@ -159,14 +172,17 @@ func (x absence) byServerAt(at int64) bool {
 func (t *Trace) fateOf(x *stay, before int) absence {
 	gone := x.gone
 	if gone == nil || gone.Index >= before {
-		return absence{node: x.stored.Node, fate: present}
+		return t.unreportedLoss(x, before)
 	}
 	set := t.lastSet(x, gone.Index)
 	result := absence{node: gone.Node, set: set.T, at: gone.T, due: t.due(set)}
 	gain := offset(gone) - offset(set)
+	if gone.Cmd == history.Expired && gone.T+gain < result.due-t.margin() {
+		gain = max(gain, t.stepAt(gone))
+	}
 	wasDue := gone.T+gain >= result.due-int64(2*time.Millisecond)-t.Slack() // by the node's clock
 	hasExpired := gone.Cmd == history.Expired || gone.Client != "" && gone.Sure && gone.Before == ""
-	isReleased := gone.Client == facts.OwnerOf(x.token) && gone.Sure && !hasExpired
+	isReleased := gone.Client == cmp.Or(x.stored.Client, facts.OwnerOf(x.token)) && gone.Sure && !hasExpired
 	switch {
 	case hasExpired && !wasDue && (set.Node != gone.Node || t.wasReset(gone.Node, set.T, gone.T)):
 		result.fate = lost // the node had the token, but not its last renewal
@@ -182,6 +198,36 @@ func (t *Trace) fateOf(x *stay, before int) absence {
 		result.fate = removed
 	}
 	return result
+}
+
+// unreportedLoss returns the fate of a token that the trace still shows before an event. The trace of a real server
+// reconnects after a restart, and may report a loss only after the node has answered other clients.
+func (t *Trace) unreportedLoss(x *stay, before int) absence {
+	node := x.stored.Node
+	if t.Slack() == 0 {
+		return absence{node: node, fate: present}
+	}
+	set, now := t.lastSet(x, before), t.timeOf(min(before, len(t.History.Events))-1)
+	cause := t.faultDuring(set.T, now, func(f *Fault) bool {
+		isReportedSoon := x.gone != nil && x.gone.T <= f.until+t.Slack() && t.isLoss(x)
+		return f.losesData() && f.affects(node) && f.Start >= set.T && (f.losesAllData() || isReportedSoon)
+	})
+	if cause == nil {
+		return absence{node: node, fate: present}
+	}
+	return absence{node: node, fate: lost, set: set.T, at: cause.Start, due: t.due(set)}
+}
+
+// stepAt returns the step of a node's clock that coincides with an expiry, or 0. The expiry may be reported with a
+// reading of the clock from just before the step.
+func (t *Trace) stepAt(expiry *facts.Touch) (gain int64) {
+	from, to := expiry.T-t.Slack(), expiry.T+t.Slack()
+	for _, x := range t.faults.during(from, to) {
+		if x.is(clock) && x.affects(expiry.Node) && x.gain(from, to) != facts.Never {
+			gain += x.gain(from, to)
+		}
+	}
+	return gain
 }
 
 // clockNoise is how far the clocks of two simulated nodes may differ without a fault.
@@ -215,11 +261,17 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 	if x != nil {
 		here = t.fateOf(x, before)
 	}
+	if here.fate == present || here.fate == removed {
+		if at, ok := t.lostSecondKey(a, x, before); ok {
+			set := t.lastSet(x, before)
+			return absence{node: node, fate: lost, set: set.T, at: at, due: t.due(set)}
+		}
+	}
 	if !t.OneCounts() || here.fate != neverStored && here.fate != lost {
 		return here
 	}
 	// The node may have followed a primary on which the token had ended.
-	origin := t.originOf(a, before)
+	origin, set := t.originOf(a, before)
 	if origin == nil {
 		return here
 	}
@@ -228,24 +280,68 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 	case there.fate == removed, there.fate == expiredEarly && x == nil:
 		return there
 	case x == nil:
-		return t.handover(node, origin, before)
+		return t.handover(node, set, before)
 	}
-	here.due = t.due(t.lastSet(x, before)) // a former primary may have renewed it since
+	here.due = t.due(set) // a former primary may have renewed it since
 	return here
 }
 
-// originOf returns the stay of an acquisition's token on the primary that last set its expiry, or nil.
-func (t *Trace) originOf(a *facts.Acquisition, before int) *stay {
-	sets, _ := facts.Split(t.tokens.sets[t.expiryOf(facts.Place{Key: a.Key}, a.Alias)], before)
-	if len(sets) == 0 {
-		return nil
+// lostSecondKey returns when a node lost another expiring key of the grant that began a stay, while the stay lasted.
+// A lock may exclude others with one key, and name its owner in another.
+func (t *Trace) lostSecondKey(a *facts.Acquisition, x *stay, before int) (at int64, ok bool) {
+	if x.gone != nil {
+		before = min(before, x.gone.Index)
 	}
-	return t.stayOf(a, sets[len(sets)-1].Node, before)
+	node, granted := x.stored.Node, x.stored.T
+	grant := t.within(t.commands[link{a.Client, node}], granted-t.Slight(), max(a.Done, granted))
+	for _, loss := range t.within(t.losses, granted-t.Slight(), t.timeOf(before-1)) {
+		gone := t.History.Events[loss].Server
+		wasSet := func(i int) bool {
+			s := t.History.Events[i].Server
+			return i < loss && s.Key == gone.Key && s.PTTL > 0
+		}
+		if loss < before && gone.Node == node && gone.Key != a.Key && slices.ContainsFunc(grant, wasSet) {
+			return t.timeOf(loss), true
+		}
+	}
+	return 0, false
+}
+
+// PartialLoss describes how a node lost one of the keys of a hold before its release, and kept another.
+// It returns "" if none did.
+func (t *Trace) PartialLoss(a *facts.Acquisition) string {
+	if !a.Held() || a.ReleaseIndex < 0 {
+		return ""
+	}
+	for _, loss := range t.within(t.losses, a.LeaseStart, a.ReleaseInvoked) {
+		gone := t.History.Events[loss].Server
+		var isOwn, hasOther bool
+		for _, i := range t.within(t.commands[link{a.Client, gone.Node}], a.LeaseStart, a.Done) {
+			if s := t.History.Events[i].Server; s.PTTL > 0 {
+				isOwn, hasOther = isOwn || s.Key == gone.Key, hasOther || s.Key != gone.Key
+			}
+		}
+		if isOwn && hasOther {
+			return fmt.Sprintf("%s lost one of %s's keys at %s", gone.Node, a.Client, t.At(t.timeOf(loss)))
+		}
+	}
+	return ""
+}
+
+// originOf returns the command that last set the expiry of an acquisition's token, and the stay on that primary.
+// The stay is nil if there is none.
+func (t *Trace) originOf(a *facts.Acquisition, before int) (*stay, *facts.Touch) {
+	sets, _ := facts.Split(t.tokens.sets[t.expiryOf(facts.Place{Key: a.Key}, a.Alias)], before)
+	for _, set := range slices.Backward(sets) {
+		if !t.isAnothers(set, a) {
+			return t.stayOf(a, set.Node, before), set
+		}
+	}
+	return nil, nil
 }
 
 // handover describes a node that served a key without a token that another node had stored.
-func (t *Trace) handover(node string, origin *stay, before int) absence {
-	set := t.lastSet(origin, before)
+func (t *Trace) handover(node string, set *facts.Touch, before int) absence {
 	return absence{node: node, fate: lost, set: set.T, at: t.timeOf(before - 1), due: t.due(set), isHandover: true}
 }
 
