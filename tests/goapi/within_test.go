@@ -19,7 +19,7 @@ import (
 const withinVariable = "HOLDFAST_WITHIN_CASE"
 
 func TestWithin(t *testing.T) {
-	const file, saved = "bounds.yaml", "testdata/holdfast/TestWithin/within/lock/two-holders.yaml"
+	const file, saved = "bounds.yaml", "testdata/holdfast/TestWithin/within/lock-under-test/two-holders.yaml"
 	cases := []struct {
 		name   string
 		config holdfast.Config
@@ -27,7 +27,7 @@ func TestWithin(t *testing.T) {
 		want   string
 	}{
 		{"unsafe", holdfast.Config{New: redlock.New, Quorum: true, Within: file}, false, `Config.Scenarios to "` + saved},
-		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1}, false, "while c1 still holds it"},
+		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1}, false, "updates: lost-update"},
 		{"longer TTL", holdfast.Config{New: basic.New, Within: file, TTL: 12 * time.Second}, true, "NO HARM FOUND"},
 		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}}, false, "--- PASS: TestWithin/calm"},
 		{"missing file", holdfast.Config{New: basic.New, Within: "missing.yaml"}, false, "read bounds"},

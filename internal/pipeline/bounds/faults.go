@@ -2,6 +2,7 @@ package bounds
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,7 +36,10 @@ func (s script) trigger(at placement) nemesis.Trigger {
 	case atVote:
 		return calm.vote.trigger
 	case afterVote:
-		if calm.vote != nil && !s.portable && calm.granted-calm.vote.at > sameMoment {
+		precedesGrant := calm.vote != nil && calm.granted-calm.vote.at > sameMoment
+		// A reply that a cut-off holds back is still on its node, and would die with it.
+		isHeldBack := slices.ContainsFunc(s.faults, func(f sizedFault) bool { return f.holdsBackReply(atVote) })
+		if precedesGrant && !isHeldBack && !s.portable {
 			return after(calm.vote.trigger, time.Millisecond)
 		}
 	case beforeRenewal:
@@ -122,7 +126,9 @@ func (s script) targets(f sizedFault) []string {
 // lateMessage delays one message. Real servers can delay only a link, which does the same while the
 // link carries one message.
 func (s script) lateMessage(f sizedFault) nemesis.Step {
-	delay := nemesis.Delay{From: []string{holder}, To: []string{cluster.Resource}, Direction: nemesis.Requests, By: span(f.size)}
+	delay := nemesis.Delay{
+		From: []string{holder}, To: []string{cluster.Resource}, Direction: nemesis.Requests, By: span(f.size),
+	}
 	c, deed := s.calm.vote, cluster.DelayReply
 	switch f.point {
 	case atWrite:
@@ -162,9 +168,9 @@ func (s script) downtime(at placement, least time.Duration) time.Duration {
 	if !at.untilExpiry {
 		return least
 	}
-	lease := s.bounds.TTL
+	lease, startsAtGrant := s.bounds.TTL, s.trigger(at) == s.calm.atGrant
 	for _, f := range s.faults {
-		if f.fault == FaultClockStep {
+		if f.fault == FaultClockStep || f.point == atVote && startsAtGrant {
 			lease -= f.size
 		}
 	}
@@ -194,7 +200,8 @@ func (s script) describe(f sizedFault) string {
 		}
 		return fmt.Sprintf("the holder is cut off from the nodes for %s %s", size, where)
 	case FaultCrash:
-		return fmt.Sprintf("a crash of %s %s, for %s (aof: %s)", strings.Join(s.targets(f), " and "), where, size, s.bounds.Crash.AOF)
+		nodes := strings.Join(s.targets(f), " and ")
+		return fmt.Sprintf("a crash of %s %s, for %s (aof: %s)", nodes, where, size, s.bounds.Crash.AOF)
 	case FaultFailover:
 		phrase := fmt.Sprintf("a failover %s, to a replica that lags by %s", where, size)
 		if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {

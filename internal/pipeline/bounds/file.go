@@ -171,7 +171,9 @@ func (b Bounds) check(fail func(path, format string, args ...any)) {
 		ClockStep: "clock-step/by", CrashDowntime: "crash/down-at-least",
 		FailoverLag: "failover/lag", FailoverDowntime: "failover/down-at-least",
 	}
-	for _, d := range []Dimension{TTL, Work, Pause, ClockStep, LateMessage, CutOff, CrashDowntime, FailoverLag, FailoverDowntime} {
+	for _, d := range []Dimension{
+		TTL, Work, Pause, ClockStep, LateMessage, CutOff, CrashDowntime, FailoverLag, FailoverDowntime,
+	} {
 		path, value := "/"+cmp.Or(paths[d], string(d)), *b.duration(d)
 		switch {
 		case d == Work && value == 0:

@@ -25,7 +25,10 @@ const grain = 10 * time.Millisecond
 // is not unknown.
 func (s *Search) AddLimits(ctx context.Context, r *Result, dimensions ...Dimension) {
 	if len(dimensions) == 0 {
-		dimensions = r.Bounds.Dimensions()
+		isOfFault := func(d Dimension) bool { return d != Work && d != ClockRate && d != TTL }
+		dimensions = slices.DeleteFunc(r.Bounds.Dimensions(), func(d Dimension) bool {
+			return r.Bounds.AtOnce == 0 && isOfFault(d)
+		})
 	}
 	if s.lock.Spec.FixedTTL > 0 {
 		dimensions = slices.DeleteFunc(slices.Clone(dimensions), func(d Dimension) bool { return d == TTL })
@@ -134,7 +137,9 @@ func (l limitSearch) run(ctx context.Context) (LimitStatus, float64, error) {
 // narrow finds the limit between a value at which a plan does harm and a mild one, which may be known
 // to be harmless. It bisects that one plan, which is cheap, and then searches all plans on the safe
 // side. Another harmful plan starts the next round.
-func (l limitSearch) narrow(ctx context.Context, p plan, harmful, mild float64, isMildHarmless bool) (LimitStatus, float64, error) {
+func (l limitSearch) narrow(
+	ctx context.Context, p plan, harmful, mild float64, isMildHarmless bool,
+) (LimitStatus, float64, error) {
 	for range maxRounds {
 		if !isMildHarmless {
 			if found, err := l.try(ctx, l.bounds.With(l.dimension, mild), p, l.harm); found != nil || err != nil {

@@ -66,14 +66,14 @@ const (
 	resets              // calls fail at once
 )
 
+func (at placement) holdsBackReply(to point) bool {
+	return at.fault == FaultCutOff && at.cut == holdsBack && at.point == to
+}
+
 // plan is a set-up with faults of different kinds.
 type plan struct {
 	setup      setup
 	placements []placement
-}
-
-func (p plan) has(fault Fault) bool {
-	return slices.ContainsFunc(p.placements, func(at placement) bool { return at.fault == fault })
 }
 
 // delaysWrite reports whether a fault strikes between the holder's last check and its write.
@@ -183,6 +183,9 @@ func plansOf(su setup, n int, b Bounds, calm *timeline, d deployment) []plan {
 func isCompatible(su setup, chosen []placement, at placement) bool {
 	if at.phase > 0 {
 		return !slices.ContainsFunc(chosen, func(other placement) bool { return other.phase > 0 })
+	}
+	if at.fault == FaultFailover && at.point == afterRenewal { // the reply would die with the primary
+		return !slices.ContainsFunc(chosen, func(other placement) bool { return other.holdsBackReply(atRenewal) })
 	}
 	if at.point != atVote {
 		return true

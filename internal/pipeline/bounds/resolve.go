@@ -58,7 +58,9 @@ func (s *Search) longestSilence(ctx context.Context, sc script) (time.Duration, 
 
 // longestSurvived bisects the longest disturbance of an acquire after which the holder is granted the
 // lock with its first vote. The range does not depend on a fault's bound, so the runs are reused.
-func (s *Search) longestSurvived(ctx context.Context, ttl time.Duration, with func(time.Duration) script) (time.Duration, error) {
+func (s *Search) longestSurvived(
+	ctx context.Context, ttl time.Duration, with func(time.Duration) script,
+) (time.Duration, error) {
 	survived, fatal := time.Millisecond, ttl
 	for fatal-survived > resolution {
 		middle := ((survived + fatal) / 2).Truncate(time.Microsecond)

@@ -191,7 +191,7 @@ func (s script) setupSteps() nemesis.Plan {
 	if s.setup == afterOwnHold { // the first hold lacks n1's vote, so the second can get it before the release arrives
 		steps = append(steps, nemesis.Step{
 			When:  nemesis.Trigger{Op: history.Acquire, Type: history.Invoke, Client: holder},
-			Fault: nemesis.ErrorReply{Node: []string{firstNode}, Reply: "BUSY Redis is busy running a script"},
+			Fault: nemesis.ErrorReply{Node: []string{firstNode}, Reply: "ERR unavailable"}, // its connection stays open
 			For:   span(s.firstHold() / 2),
 		})
 	}

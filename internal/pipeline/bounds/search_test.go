@@ -50,6 +50,8 @@ var questions = []struct {
 	{"a cut-off holds back the reply to a vote", "basic", "work: 7s, cut-off: 4s", 1, 1},
 	{"but not for longer than the timeout", "basic", "work: 4s, cut-off: 20s", none, none},
 	{"a shorter cut-off is worse", "basic", "work: 6s, cut-off: 20s", 1, 1},
+	{"a crash takes a reply that is held back with it", "redlock",
+		"work: 5s, cut-off: 45ms, crash: {aof: none, down-at-least: 5.135s}", none, none},
 	{"a failover loses the key", "basic", "work: 5s, failover: {lag: 10ms}", 1, 1},
 	{"unless it outlasts the hold", "basic", "work: 5s, failover: {lag: 10ms, down-at-least: 6s}", none, none},
 	{"a quorum has no replicas", "redlock", "work: 5s, failover: {lag: 10ms}", none, none},

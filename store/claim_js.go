@@ -1,0 +1,6 @@
+package store
+
+import "errors"
+
+// lockDir fails, because a browser has no directories. The playground links this package for its jobs.
+func lockDir(string) (release func(), err error) { return nil, errors.ErrUnsupported }
