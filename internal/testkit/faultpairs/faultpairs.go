@@ -96,12 +96,14 @@ func (c Case) Check(w World) (err error) {
 	var plan nemesis.Plan
 	for i, k := range pair {
 		faults[i] = &manual{Fault: k.fault(p.node, i)}
-		plan = append(plan, nemesis.Step{When: nemesis.Trigger{Op: fmt.Sprint(i)}, Fault: faults[i], For: nemesis.TTLs(1)})
+		when := nemesis.Trigger{Op: fmt.Sprint(i)}
+		plan = append(plan, nemesis.Step{When: when, Fault: faults[i], For: nemesis.TTLs(1)})
 	}
 	d := nemesis.NewDriver(plan, w.Cluster, time.Hour, func(history.Event) {})
 	heal := func(i int) error {
 		f := faults[i].heal
-		if faults[i].heal = nil; f == nil {
+		faults[i].heal = nil
+		if f == nil {
 			return nil
 		}
 		return f(ctx)
