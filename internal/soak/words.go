@@ -48,6 +48,9 @@ func (f Faults) String() string {
 	return phrase
 }
 
+// maxNamedFaults is the size up to which the faults of a shrunk scenario are listed.
+const maxNamedFaults = 5
+
 // Shrinking describes the shrunk scenario of one of the lock's causes in a sentence, or returns "" if none was tried.
 func (l *Lock) Shrinking(c *Cause) string {
 	s, isReal := c.Shrunk, cluster.World(l.World).Real()
@@ -61,7 +64,10 @@ func (l *Lock) Shrinking(c *Cause) string {
 	}
 	faults := "no fault"
 	if len(s.Faults) > 0 {
-		faults = text.Count(len(s.Faults), "fault") + ": " + strings.Join(s.Faults, "; ")
+		faults = text.Count(len(s.Faults), "fault")
+	}
+	if len(s.Faults) > 0 && len(s.Faults) <= maxNamedFaults {
+		faults += ": " + strings.Join(s.Faults, "; ")
 	}
 	if isReal {
 		return "The simulator shows it too, with " + faults + "."

@@ -87,7 +87,9 @@ func compareDistance(a, b checker.Found) int {
 	distance := func(v checker.Found) int {
 		switch {
 		case v.EffectOf != "":
-			return 2
+			return 3
+		case v.Kind == checker.Broken && v.Severity == checks.Limit && !ByServers(v):
+			return 2 // an overrun that a server only brought forward, whose summary blames the lock
 		case v.Title == "":
 			return 1
 		}

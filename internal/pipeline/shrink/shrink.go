@@ -6,13 +6,14 @@
 //	long run    c3 acquires at 21.4 TTL; n2 is cut off from 20.9 to 22.5, and killed at 21.5
 //	restaged    c1 acquires at 0;        n2 is cut off from 0 to 1.1,     and killed at 0.1
 //
-// Only if that fails are faults removed from the long run, whose remainder is then restaged. Every candidate runs
-// in the simulator, also if the long run was on real servers.
+// If that fails, its faults get other durations. Only then are faults removed from the long run, whose remainder is
+// restaged in turn. Every candidate runs in the simulator, also if the long run was on real servers.
 package shrink
 
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,6 +41,8 @@ const (
 	enoughFaults = 3
 	// incidentsPerRun is how many violations of one run are restaged.
 	incidentsPerRun = 3
+	// variations is how many restaged scenarios get other durations, if none has shown the cause as it was.
+	variations = 120
 	// maxRuns limits the runs for one cause.
 	maxRuns = 400
 )
@@ -60,6 +63,9 @@ func Cause(ctx context.Context, runner runs.Runner, key string, from []Source) (
 		if s.isDone() {
 			break
 		}
+	}
+	for _, rec := range recordings {
+		s.restageWithOtherDurations(rec, variations/len(recordings))
 	}
 	if !cluster.World(first.Job.World).Real() { // only the simulator repeats a long run
 		for _, rec := range recordings {
@@ -169,6 +175,25 @@ func (s *shrinker) restage(rec *recording) {
 			if c, ok := s.try(rec.restaged(v, attempt), 1, 2, 3); ok {
 				s.offer(s.simplify(s.removeFaults(c, 1, 2)))
 			}
+		}
+	}
+}
+
+// restageWithOtherDurations is for an incident that depends on state from long before, such as a fencing counter. At the
+// start of a run, the same faults do the same harm only if they end at other times.
+func (s *shrinker) restageWithOtherDurations(rec *recording, attempts int) {
+	violations := s.violationsIn(rec.run)
+	rng := rand.New(rand.NewPCG(rec.run.Seed, 0))
+	for attempt := 0; attempt < attempts && len(violations) > 0 && !s.isDone(); attempt++ {
+		scenario := rec.restaged(violations[attempt%min(len(violations), incidentsPerRun)], rng.IntN(originsPerIncident))
+		for i := range scenario.Nemesis {
+			if step := &scenario.Nemesis[i]; !step.For.IsZero() {
+				percent := 20 + rng.Int64N(100)
+				step.For = rec.span(max(rec.ttls(step.For.TTLs)*percent/100, rec.ttls(0.001)))
+			}
+		}
+		if c, ok := s.try(scenario, 1); ok {
+			s.offer(s.simplify(s.removeFaults(c, 2, 3)))
 		}
 	}
 }
