@@ -10,7 +10,8 @@ import (
 
 // randomRun returns a run of 100 s with a random nemesis, in which c1 holds the lock from 10 s until released.
 func randomRun(families string, released float64, faults ...[]history.Event) *history.History {
-	events := join(grant(10, "c1", 1), invoke(released, "c1", history.Release, 1), ok(released, "c1", history.Release, 1))
+	events := join(grant(10, "c1", 1),
+		invoke(released, "c1", history.Release, 1), ok(released, "c1", history.Release, 1))
 	recorder := history.NewRecorder(nil)
 	for _, part := range append(faults, events, []history.Event{final(100)}) {
 		for _, e := range part {
@@ -39,7 +40,8 @@ func TestCoverageOfRandomFaults(t *testing.T) {
 		{name: "no fault in time", want: Unknown, history: randomRun("pause", 19)},
 		{name: "no family is possible", want: Unknown, history: randomRun(history.NoFamily, 19)},
 		{name: "some faults did not happen", want: Pass,
-			history: randomRun("pause", 19, pause, notInjected("pause", history.Never), notInjected("kill", history.Skipped))},
+			history: randomRun("pause", 19, pause,
+				notInjected("pause", history.Never), notInjected("kill", history.Skipped))},
 	})
 }
 

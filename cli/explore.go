@@ -149,7 +149,8 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	if cmd.Flags().Changed("png") {
 		return usage("holdfast explore "+x.Lock+" --within example --png region.png", "--png requires --within")
 	}
-	if err := cmp.Or(x.validateLock(cmd, d), notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn))); err != nil {
+	err := cmp.Or(x.validateLock(cmd, d), notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn)))
+	if err != nil {
 		return err
 	}
 	if !slices.Contains(formatNames(), x.format) {

@@ -26,7 +26,8 @@ type withinFlags struct {
 
 func (f *withinFlags) add(cmd *cobra.Command) {
 	fl := cmd.Flags()
-	fl.StringVar(&f.file, "within", "", `file with your bounds, or "example": search only within them, and print their limits`)
+	fl.StringVar(&f.file, "within", "",
+		`file with your bounds, or "example": search only within them, and print their limits`)
 	fl.BoolVar(&f.quick, "quick", false, "with --within, print only the verdict, without limits and other locks")
 	fl.StringVar(&f.png, "png", "", "with --within, file for a picture of the region in which no harm is found")
 	fl.BoolVar(&f.printExample, "print-bounds", false, "print the example of a file for --within, and exit")
@@ -102,7 +103,8 @@ func exploreWithin(ctx context.Context, io streams, x exploration, b bounds.Boun
 	result := search.Verdict(ctx, b)
 	if !x.within.quick && result.Verdict != bounds.Unknown {
 		if isSlow := time.Since(searches.bar.began) > pipeAfter; isSlow && !x.quiet {
-			searches.bar.above("holdfast: " + result.Headline() + " The limits follow; Ctrl-C prints the answer so far.")
+			const note = " The limits follow; Ctrl-C prints the answer so far."
+			searches.bar.above("holdfast: " + result.Headline() + note)
 		}
 		search.AddLimits(ctx, result)
 		for _, name := range bounds.Comparable() {

@@ -15,7 +15,8 @@ func TestExploreWithin(t *testing.T) {
 	dir := t.TempDir()
 	explore := func(code int, flags ...string) result {
 		t.Helper()
-		return programIn(t, dir, nil, append([]string{"explore", "redlock", "--within", "example"}, flags...)...).want(t, code)
+		args := append([]string{"explore", "redlock", "--within", "example"}, flags...)
+		return programIn(t, dir, nil, args...).want(t, code)
 	}
 	var r bounds.Result
 	if err := json.Unmarshal([]byte(explore(10, "--format", "json").out), &r); err != nil {
@@ -30,7 +31,8 @@ func TestExploreWithin(t *testing.T) {
 	programIn(t, dir, nil, replay...).want(t, 10, "lost-update")
 	programIn(t, dir, nil, append(replay, "--ttl", "12s")...).want(t, 0)
 	for _, override := range [][]string{{"--ttl", bounds.TTL.Format(ttl.Value)}, {"--faults", "1"}, {"--nodes", "4"}} {
-		explore(0, append(override, "--quick", "--out", "")...).want(t, 0, "NO HARM FOUND", "Not tried: ").lacks(t, "Other locks")
+		quick := explore(0, append(override, "--quick", "--out", "")...)
+		quick.want(t, 0, "NO HARM FOUND", "Not tried: ").lacks(t, "Other locks")
 	}
 }
 

@@ -26,7 +26,8 @@ func TestAShorterTTLUsesUpTheMargin(t *testing.T) {
 		want(t, reports.ExitExpected, "redlock keeps a margin of 20%", "NOT TESTED")
 	failed := invoke(t, "gate", "--config", marginSuite(t, "12s"), "--lock", "redlock", "--fail-on", "bug",
 		"--baseline", "known.json", "--update-baseline")
-	failed.want(t, reports.ExitViolation, "the margin is 8%, not 20%", "clock jumps 2.4s", "two-holders after clock-step+pause")
+	failed.want(t, reports.ExitViolation,
+		"the margin is 8%, not 20%", "clock jumps 2.4s", "two-holders after clock-step+pause")
 	replay := regexp.MustCompile(`Replay: holdfast (run .*)`).FindStringSubmatch(failed.out)
 	if replay == nil {
 		t.Fatalf("there is no replay command:\n%s", failed.out)

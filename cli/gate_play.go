@@ -21,7 +21,9 @@ func storeJobs(jobs []gate.Job) (plain []store.Job) {
 }
 
 // playGate runs the jobs with a progress display. Runs with random faults resume after an interrupted command.
-func playGate(ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, quiet bool) *reports.Gate {
+func playGate(
+	ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, quiet bool,
+) *reports.Gate {
 	scenarioJobs := storeJobs(slices.DeleteFunc(gate.ByRounds(jobs), func(j gate.Job) bool { return j.Search }))
 	random := slices.DeleteFunc(slices.Clone(scenarioJobs), func(j store.Job) bool { return !isRandomJob(j) })
 	saved, err := resume(runs.Keep{Root: g.Runner.Root}, random)

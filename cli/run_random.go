@@ -71,7 +71,8 @@ func areRandom(cmd *cobra.Command, d *dependencies, names []string) (bool, error
 		}
 	}
 	if len(random) > 0 && len(fixed) > 0 {
-		return false, usage(tryGate, "%s has random faults and %s does not: run them separately, or list both in a suite",
+		return false, usage(tryGate,
+			"%s has random faults and %s does not: run them separately, or list both in a suite",
 			random[0], fixed[0])
 	}
 	if i := slices.IndexFunc(randomFlagNames, cmd.Flags().Changed); i >= 0 && len(fixed) > 0 {
@@ -112,10 +113,13 @@ func (f *randomFlags) settings(cmd *cobra.Command) (scenarios.Random, error) {
 }
 
 // plan returns a gate whose suite is the selected runs, and the jobs of its shard.
-func (f *randomFlags) plan(cmd *cobra.Command, sel *selection, names []string) (gate.Gate, []gate.Job, reports.GateSuite, error) {
+func (f *randomFlags) plan(
+	cmd *cobra.Command, sel *selection, names []string,
+) (gate.Gate, []gate.Job, reports.GateSuite, error) {
 	g := gate.Gate{
 		Suite: &gate.Suite{Name: strings.Join(names, " "), World: sel.job().World}, Mode: judge.ModeRandom,
-		Locks: sel.deps.Locks, FailOn: checks.Severity(f.failOn), RunID: f.runID, Runner: runs.Runner{Kit: sel.deps.kit},
+		Locks: sel.deps.Locks, FailOn: checks.Severity(f.failOn), RunID: f.runID,
+		Runner: runs.Runner{Kit: sel.deps.kit},
 	}
 	var id reports.GateSuite
 	settings, err := f.settings(cmd)
@@ -166,7 +170,8 @@ func runRandom(cmd *cobra.Command, io streams, sel selection, f *randomFlags, na
 	}
 	summary := soak.Summarize((*judge.Report)(result))
 	index, unwritten := writeIndex(g.Runner.Keep, jobs[0], summary)
-	return finalError(io, errors.Join(err, unwritten, printRandom(io.out, sel, result, summary, index)), result.ExitCode)
+	unprinted := printRandom(io.out, sel, result, summary, index)
+	return finalError(io, errors.Join(err, unwritten, unprinted), result.ExitCode)
 }
 
 // writeIndex writes the page of the whole result above the directories of its locks, and returns its path or "".

@@ -44,7 +44,8 @@ func TestAShrunkBugJoinsAGate(t *testing.T) {
 		t.Fatalf("the first cause is %s (%s), shrunk to %+v", bug.Key, bug.Severity, bug.Shrunk)
 	}
 	runIn(t, dir, strings.TrimPrefix(bug.Shrunk.Repeat, "holdfast")).want(t, reports.ExitViolation, "BUG")
-	for lock, code := range map[string]int{"release-without-owner-check": reports.ExitViolation, "basic": reports.ExitExpected} {
+	codes := map[string]int{"release-without-owner-check": reports.ExitViolation, "basic": reports.ExitExpected}
+	for lock, code := range codes {
 		suite, _ := json.Marshal(map[string]any{"runs": []any{
 			map[string]any{"locks": lock, "scenarios": bug.Shrunk.File, "seed": bug.Shrunk.Seed},
 		}})
@@ -69,7 +70,8 @@ func TestShardsOfRandomFaultsMerge(t *testing.T) {
 	all := runIn(t, dir, line).want(t, reports.ExitExpected)
 	runIn(t, dir, line+" --shard 1/2 -o 1.json").want(t, reports.ExitExpected, "shard 1 of 2")
 	runIn(t, dir, line+" --shard 2/2 -o 2.json").want(t, reports.ExitExpected)
-	if merged := runIn(t, dir, "merge 2.json 1.json").want(t, reports.ExitExpected); table(merged.out) != table(all.out) {
+	merged := runIn(t, dir, "merge 2.json 1.json").want(t, reports.ExitExpected)
+	if table(merged.out) != table(all.out) {
 		t.Errorf("merged:\n%s\nin one command:\n%s", merged.out, all.out)
 	}
 	runIn(t, dir, "merge 1.json").want(t, reports.ExitUnknown, "shard 2 of 2 missing")

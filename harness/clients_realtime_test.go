@@ -14,7 +14,8 @@ import (
 func TestSingleClientsOnRealServers(t *testing.T) {
 	needs.Met(t, process.AvailableFor(cluster.Single))
 	s := parsed(t, strings.Replace(singleClients, "length: 2s", "length: 5s", 1)) // time for a busy machine
-	r := Run(t.Context(), Config{Scenario: s, Lock: entry(t, "basic"), Seed: 1, World: cluster.Process, Dir: t.TempDir()})
+	config := Config{Scenario: s, Lock: entry(t, "basic"), Seed: 1, World: cluster.Process, Dir: t.TempDir()}
+	r := Run(t.Context(), config)
 	if r.Err != nil || len(r.Leaks) > 0 {
 		t.Fatal(r.Err, r.Leaks)
 	}

@@ -50,11 +50,13 @@ func TestSingleClients(t *testing.T) {
 }
 
 func TestRefusalsAreNoRounds(t *testing.T) {
-	h := simulate(t, oneRound+"clients: 2\nworkload: {hold: 0.5ttl, clients: {c1: {rounds: 1}, c2: {rounds: 1}}}\n", entry(t, "basic"))
+	scenario := oneRound + "clients: 2\nworkload: {hold: 0.5ttl, clients: {c1: {rounds: 1}, c2: {rounds: 1}}}\n"
+	h := simulate(t, scenario, entry(t, "basic"))
 	count := func(f string, kind history.Type) int {
 		return len(ops(h, func(op *history.Op) bool { return op.Client == "c2" && op.F == f && op.Type == kind }))
 	}
-	if refused, wrote := count(history.Acquire, history.Fail), count(history.Write, history.OK); refused == 0 || wrote != 1 {
+	refused, wrote := count(history.Acquire, history.Fail), count(history.Write, history.OK)
+	if refused == 0 || wrote != 1 {
 		t.Errorf("c2 was refused %d times, and wrote %d times", refused, wrote)
 	}
 }
@@ -72,7 +74,8 @@ func TestStrikeOnTheResource(t *testing.T) {
 	} {
 		t.Run(c.deed, func(t *testing.T) {
 			h := simulate(t, oneRound+"clients: 1\nworkload: {clients: {c1: {rounds: 1}}}\n"+
-				"nemesis: [{when: {at: 0}, strike: {client: c1, node: resource, nth: 2, deed: "+c.deed+"}}]\n", entry(t, "basic"))
+				"nemesis: [{when: {at: 0}, strike: {client: c1, node: resource, nth: 2, deed: "+c.deed+"}}]\n",
+				entry(t, "basic"))
 			isWrite := func(ev history.Event) bool { return ev.Op != nil && ev.Op.F == history.Write }
 			call := slices.IndexFunc(h.Events, isWrite)
 			after := func(i int) time.Duration {
@@ -82,8 +85,11 @@ func TestStrikeOnTheResource(t *testing.T) {
 				return time.Duration(h.Events[i].T - h.Events[call].T).Truncate(time.Second)
 			}
 			done := call + 1 + slices.IndexFunc(h.Events[call+1:], isWrite)
-			arrival := slices.IndexFunc(h.Events, func(ev history.Event) bool { return ev.Resource != nil && ev.Resource.F == history.Write })
-			if got := h.Events[done].Op.Type; got != c.outcome || after(arrival) != c.arrives || after(done) != c.returns {
+			arrival := slices.IndexFunc(h.Events, func(ev history.Event) bool {
+				return ev.Resource != nil && ev.Resource.F == history.Write
+			})
+			got := h.Events[done].Op.Type
+			if got != c.outcome || after(arrival) != c.arrives || after(done) != c.returns {
 				t.Errorf("the write arrives after %v, and ends as %s after %v", after(arrival), got, after(done))
 			}
 		})

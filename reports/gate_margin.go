@@ -36,8 +36,9 @@ func describeMargin(c *Case) string {
 	for _, h := range m.Harms {
 		harms = append(harms, cmp.Or(harmNouns[h.Harm], h.Harm))
 	}
-	sentence := fmt.Sprintf("%s keeps a margin of %s %s: none of %s showed %s with %s", c.Lock, judge.Percent(m.Required),
-		scenarioName(c.Scenario), text.Count(m.Runs, "run"), strings.Join(harms, " or "), strings.Join(m.Tested, ", "))
+	sentence := fmt.Sprintf("%s keeps a margin of %s %s: none of %s showed %s with %s",
+		c.Lock, judge.Percent(m.Required), scenarioName(c.Scenario), text.Count(m.Runs, "run"),
+		strings.Join(harms, " or "), strings.Join(m.Tested, ", "))
 	for _, assumption := range m.Assumptions {
 		sentence += "; assumed: " + assumption
 	}

@@ -166,7 +166,8 @@ func (p *page) randomCause(c printedCause) {
 	if c.Fails {
 		color = red
 	}
-	p.coloredHeading(severityLabel(c.Severity), color, fmt.Sprintf("%s (%s, in %s)", c.Title, c.Key, strings.Join(c.locks, ", ")))
+	heading := fmt.Sprintf("%s (%s, in %s)", c.Title, c.Key, strings.Join(c.locks, ", "))
+	p.coloredHeading(severityLabel(c.Severity), color, heading)
 	if c.Fails {
 		p.frames("at ", shownCalls(c.First))
 		p.addWrapped("  ", upper(clip(c.First.Summary)))

@@ -68,7 +68,9 @@ func (p *page) suiteResult(g *Gate, opt TextOptions) {
 	if g.report().OnApplication() && !opt.AllInFull && slices.ContainsFunc(defects, isToleratedLimit) {
 		p.labeled("", "", showLimits)
 	}
-	if !short && (len(g.gaps())+len(g.Vanished)+len(g.Untested)+len(g.passedMargins()) > 0 || g.lockKeys()+g.briefCoverage() != "") {
+	hasRemarks := len(g.gaps())+len(g.Vanished)+len(g.Untested)+len(g.passedMargins()) > 0
+	hasFootnotes := g.lockKeys()+g.briefCoverage() != ""
+	if !short && (hasRemarks || hasFootnotes) {
 		p.add("")
 	}
 	p.gateFooter(g)

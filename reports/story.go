@@ -94,7 +94,8 @@ func explainIncidents(r Run) []Explained {
 		case len(shown.Effects) > 0:
 			x.Harm = upper(firstLine(judge.Representative(shown.Effects[0]).Summary))
 		case len(shown.Cause.LedTo) > 0:
-			x.Shown = strings.Replace(x.Shown, "Confirmed in this run.", "Confirmed by another incident of this run.", 1)
+			const elsewhere = "Confirmed by another incident of this run."
+			x.Shown = strings.Replace(x.Shown, "Confirmed in this run.", elsewhere, 1)
 			if x.Harm != "" {
 				x.Harm = "In another incident: " + x.Harm
 			}

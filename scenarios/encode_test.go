@@ -70,7 +70,9 @@ func TestFaultsAndTriggersReadBackEqual(t *testing.T) {
 	made.Workload.Extend, made.Workload.Stagger = nemesis.Span{}, nemesis.Span{}
 	made.Workload.LockTTL, made.Workload.ExtendTTL = LockTTL{Given: true}, LockTTL{Given: true, TTL: -5 * time.Second}
 	made.Workload.LockRetries, made.Workload.LockTokens = LockRetries{Given: true}, Prefixes
-	made.Workload.Clients = map[string]ClientWorkload{"c1": {Start: &nemesis.Span{}, Rounds: 2}, "c2": {Hold: nemesis.TTLs(2)}}
+	made.Workload.Clients = map[string]ClientWorkload{
+		"c1": {Start: &nemesis.Span{}, Rounds: 2}, "c2": {Hold: nemesis.TTLs(2)},
+	}
 	made.Final.Heal = false
 	made.Expect = Expect{"no": {"exclusion": "overrun", "liveness": "any"}, Default: {}}
 	triggers := []nemesis.Trigger{

@@ -100,7 +100,8 @@ var badSteps = []struct {
 	schemaTakes bool
 }{
 	{name: "unknown fault", step: "{when: {at: 0}, puase: {}}"},
-	{name: "command of the resource", step: "{when: {at: 0}, strike: {node: resource, command: SET, deed: lose-reply}}", schemaTakes: true},
+	{name: "command of the resource",
+		step: "{when: {at: 0}, strike: {node: resource, command: SET, deed: lose-reply}}", schemaTakes: true},
 	{name: "client clock with both", step: "{when: {at: 0}, client-clock: {jump: 1s, rate: 2}}"},
 	{name: "no fault", step: "{when: {at: 0}}"},
 	{name: "two faults", step: "{when: {at: 0}, pause: {}, stall: {}}"},

@@ -52,7 +52,8 @@ func (d *decoder) checkRandom(f *document) {
 		d.fail(at+"/time-limit", "%v is out of range: %s", r.TimeLimit, TimeLimitRange)
 	}
 	if len(f.Expect) > 0 {
-		d.fail("/expect", "a scenario with random faults has no expected result: remove expect, and use --fail-on or a baseline")
+		d.fail("/expect",
+			"a scenario with random faults has no expected result: remove expect, and use --fail-on or a baseline")
 	}
 	if !f.Final.Heal {
 		d.fail("/final/heal", "random faults are always healed at the end: remove heal")

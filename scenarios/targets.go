@@ -236,7 +236,8 @@ func (d *decoder) checkCommand(path string, f command, receivers targetClass, c 
 	d.optional(path+"/client", f.client, oneClient, c)
 	d.optional(path+"/node", f.node, receivers, c)
 	if f.node == cluster.Resource && d.has(path+"/command") {
-		d.fail(path+"/command", "the resource has no commands: select its request with nth, or with a trigger on op: write")
+		d.fail(path+"/command",
+			"the resource has no commands: select its request with nth, or with a trigger on op: write")
 	}
 	if d.has(path+"/nth") && f.nth < 1 {
 		d.fail(path+"/nth", "%d is out of range: counting starts at 1", f.nth)

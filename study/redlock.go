@@ -85,7 +85,8 @@ func (p *page) introduction(seeds int) {
 	p.rule()
 	p.heading(2, "The debate")
 	p.text(
-		"Redlock's safety has been disputed since 2016. The rest of this page tests the claims of that debate one by one.",
+		"Redlock's safety has been disputed since 2016. "+
+			"The rest of this page tests the claims of that debate one by one.",
 		fmt.Sprintf("The parties are %s (2016), %s (2016; he wrote Redis and designed Redlock), and the %s as of 2026. Their claims are paraphrased.",
 			link("Martin Kleppmann", kleppmann), link("Salvatore Sanfilippo, called antirez", antirez), link("documentation of Redis", docs)),
 	)
@@ -193,6 +194,7 @@ func (p *page) reproduceSection() {
 	p.text("The simulator is deterministic: the same seed gives a byte-identical run. One command generates this page. It fails and " +
 		"writes nothing if any result contradicts the text about the debate:")
 	p.block("sh", "holdfast study redlock --out docs/findings/redlock.md")
-	p.text("Tests check the rule against an exhaustive model of one hold, and repeat the three findings that follow it on real servers:")
+	p.text("Tests check the rule against an exhaustive model of one hold, " +
+		"and repeat the three findings that follow it on real servers:")
 	p.block("sh", "go test -tags long -v ./tests/bounds")
 }

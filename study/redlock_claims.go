@@ -163,9 +163,9 @@ func kleppmannOnAcquiring() []Claim {
 				on("redlock-slow-votes", "redlock-without-node-timeout", Harm, Never),
 				on("redlock-slow-votes", "redlock", Harm, Never),
 			},
-			Shows: "Either of two safeguards prevents a grant on expired votes: a short per-node timeout, or the elapsed-time " +
-				"check after all replies have arrived. With the check alone, slow replies can still use up most of the " +
-				"lease, so the holder must finish in the time that remains.",
+			Shows: "Either of two safeguards prevents a grant on expired votes: a short per-node timeout, or the " +
+				"elapsed-time check after all replies have arrived. With the check alone, slow replies can still " +
+				"use up most of the lease, so the holder must finish in the time that remains.",
 			Right: "antirez, for Redlock as specified, which has both safeguards. " +
 				"Kleppmann, for an implementation that has neither.",
 		},

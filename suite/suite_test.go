@@ -212,7 +212,8 @@ func TestSchemaNamesEveryKey(t *testing.T) {
 	}{
 		"the file": {doc.Properties, []string{"baseline", "name", "on", "runs", "seed", "seeds", "test", "ttl"}},
 		"an item": {doc.Defs["item"].Properties, []string{
-			"locks", "margin", "nemesis", "nemesis-interval", "scenarios", "seed", "seeds", "time-limit", "topology", "ttl", "within",
+			"locks", "margin", "nemesis", "nemesis-interval", "scenarios", "seed", "seeds", "time-limit",
+			"topology", "ttl", "within",
 		}},
 	} {
 		if got := slices.Sorted(maps.Keys(c.got)); !slices.Equal(got, c.want) {

@@ -110,7 +110,9 @@ func (b *confirmer) affords(v checker.Found) bool {
 	}
 	cost := b.replayed + slices.Max(append([]int{0}, v.Ops...))
 	size := max(len(b.h.Events), leastReplayBudget)
-	return v.Severity == checks.Bug && cost <= replaysForBugs*size || v.Severity == checks.Availability && cost <= size/2
+	isAffordableBug := v.Severity == checks.Bug && cost <= replaysForBugs*size
+	isAffordableOutage := v.Severity == checks.Availability && cost <= size/2
+	return isAffordableBug || isAffordableOutage
 }
 
 // runExperiment runs one experiment and returns the harm that it shows, or nil.

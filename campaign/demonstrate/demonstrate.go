@@ -125,7 +125,8 @@ func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 		}
 	}
 	r = judge.Confirm(r, func(v checker.Found) *checker.Shown { return shown[cause(v)] })
-	i := slices.IndexFunc(r.Remarks, func(v checker.Found) bool { return v.Severity == checks.Bug && untested[cause(v)] })
+	isUntestedBug := func(v checker.Found) bool { return v.Severity == checks.Bug && untested[cause(v)] }
+	i := slices.IndexFunc(r.Remarks, isUntestedBug)
 	if i >= 0 && r.Verdict == checker.Pass {
 		r.Verdict = checker.Unknown
 		r.Reason = fmt.Sprintf("suspected: %s No caller was harmed by it, and the run is too long to replay.",

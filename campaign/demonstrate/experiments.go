@@ -198,8 +198,9 @@ func (x *suspicion) freeze() []experiment {
 		if client != a.Client || x.at <= a.Done {
 			continue
 		}
+		command := x.h.Events[x.command].Server.Cmd
 		return []experiment{{
-			tried:  fmt.Sprintf("%s is paused for 0.6 TTL right after its %s", client, x.h.Events[x.command].Server.Cmd),
+			tried:  fmt.Sprintf("%s is paused for 0.6 TTL right after its %s", client, command),
 			key:    fmt.Sprintf("freeze %d", x.command),
 			pauses: true,
 			change: func(s *scenarios.Scenario) {

@@ -108,7 +108,8 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 			Locks: names, Topology: it.Topology, Seed: uint64(it.Seed), Seeds: it.Seeds, //nolint:gosec // checked to be positive
 			TTL: time.Duration(it.TTL), Within: boundsPath(path, it.Within), MarginPercent: float64(it.Margin),
 			Random: scenarios.Random{
-				Nemesis: it.Nemesis, Interval: it.NemesisInterval, TimeLimit: nemesis.Span{Fixed: time.Duration(it.TimeLimit)},
+				Nemesis: it.Nemesis, Interval: it.NemesisInterval,
+				TimeLimit: nemesis.Span{Fixed: time.Duration(it.TimeLimit)},
 			},
 		}
 		for _, name := range it.Scenarios {

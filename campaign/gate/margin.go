@@ -69,7 +69,8 @@ func (g Gate) runMargin(ctx context.Context, j Job) reports.Case {
 		c.Omitted = []string{fmt.Sprintf("beyond %s: %s, and the bugs that only the suite auto finds",
 			filepath.Base(j.margin.file), strings.Join(result.NotTried, ", "))}
 	case bounds.Unsafe:
-		unsafe := slices.DeleteFunc(slices.Clone(result.Answers), func(a bounds.Answer) bool { return a.Witness == nil })
+		isHarmless := func(a bounds.Answer) bool { return a.Witness == nil }
+		unsafe := slices.DeleteFunc(slices.Clone(result.Answers), isHarmless)
 		c.Margin.Bisection = bisect(j.margin.percent, func(percent float64) (bool, error) {
 			return isAnyHarmful(ctx, search, j.margin.at(percent), unsafe)
 		})
@@ -146,7 +147,8 @@ func marginOf(m *margin, result *bounds.Result) *judge.Margin {
 			}
 			h.Scenario = w.Scenario
 			steps := strings.Join(append([]string{w.Setup}, w.Steps...), "; ")
-			h.Summary = fmt.Sprintf("With a margin of %s, %s. Result: %s.", judge.Percent(m.percent), steps, a.Harm.Label())
+			h.Summary = fmt.Sprintf("With a margin of %s, %s. Result: %s.",
+				judge.Percent(m.percent), steps, a.Harm.Label())
 		}
 		out.Harms = append(out.Harms, h)
 	}

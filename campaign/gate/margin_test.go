@@ -84,7 +84,8 @@ func TestARegressionUsesUpTheMargin(t *testing.T) {
 		for _, f := range c.result.Findings {
 			kinds = append(kinds, f.Kind)
 		}
-		if c.result.ExitCode != judge.ExitViolation || !slices.Equal(kinds, []string{"lost-update after pause", "two-holders after pause"}) {
+		wantKinds := []string{"lost-update after pause", "two-holders after pause"}
+		if c.result.ExitCode != judge.ExitViolation || !slices.Equal(kinds, wantKinds) {
 			t.Fatalf("%s: exit code %d with the findings %q", name, c.result.ExitCode, kinds)
 		}
 		if b := c.result.Cases[0].Margin.Bisection; !b.IsExact() || *b.Harmless > c.left || *b.Harmless < c.left-1 {
@@ -157,7 +158,8 @@ func TestMergedShardsReportMarginsInEveryFormat(t *testing.T) {
 			}
 		}
 	}
-	if !strings.HasPrefix(forms["annotations"], "::error file=") || !strings.Contains(forms["annotations"], "team.yaml") {
+	isError := strings.HasPrefix(forms["annotations"], "::error file=")
+	if !isError || !strings.Contains(forms["annotations"], "team.yaml") {
 		t.Errorf("the annotation is not at the bounds: %s", forms["annotations"])
 	}
 }
@@ -174,7 +176,8 @@ func TestNoBaselineAcceptsAMargin(t *testing.T) {
 		t.Errorf("with its findings in the baseline, the gate exits with %d", failed.ExitCode)
 	}
 	// The way to accept less is a smaller margin.
-	if lowered := playMargin(t, basicLock(), strings.Replace(suite, "20%", "10%", 1)); lowered.ExitCode != judge.ExitExpected {
+	lowered := playMargin(t, basicLock(), strings.Replace(suite, "20%", "10%", 1))
+	if lowered.ExitCode != judge.ExitExpected {
 		t.Errorf("with a margin of 10%%, the gate exits with %d", lowered.ExitCode)
 	}
 }

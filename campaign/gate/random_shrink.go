@@ -105,7 +105,9 @@ func (g Gate) causesToShrink(r *reports.Gate, jobs []Job, cases []reports.Case) 
 }
 
 // shrink shrinks one cause, and saves its scenario beside the first run that shows it unless root is empty.
-func (g Gate) shrink(ctx context.Context, cause *randomCause, jobs []Job, cases []reports.Case, root string) judge.Shrunk {
+func (g Gate) shrink(
+	ctx context.Context, cause *randomCause, jobs []Job, cases []reports.Case, root string,
+) judge.Shrunk {
 	if g.Shrunk != nil {
 		defer g.Shrunk()
 	}

@@ -41,7 +41,8 @@ func TestATimeLimitIsDividedIntoRuns(t *testing.T) {
 		jobs := planRandom(t, store.Job{TimeLimit: c.limit, TTL: c.ttl})
 		last := jobs[len(jobs)-1]
 		if len(jobs) != c.runs || last.TimeLimit != c.each || jobs[0].Seed != 7 {
-			t.Errorf("%v with a TTL of %v: %d runs of %v, want %d of %v", c.limit, c.ttl, len(jobs), last.TimeLimit, c.runs, c.each)
+			t.Errorf("%v with a TTL of %v: %d runs of %v, want %d of %v",
+				c.limit, c.ttl, len(jobs), last.TimeLimit, c.runs, c.each)
 		}
 		// The command that repeats a run must not divide it again.
 		if again := planRandom(t, last.Job); len(again) != 1 || again[0].TimeLimit != c.each {
@@ -56,7 +57,8 @@ func runShowing(j Job, kinds ...string) reports.Run {
 	for _, kind := range kinds {
 		check := map[string]string{checker.NoTTL: checks.TTL, checker.Storm: checks.Load}[kind]
 		run.Checks = append(run.Checks, checker.Result{
-			Name: check, Kind: kind, Verdict: checker.Violation, Applies: true, Violations: []checker.Found{{Kind: kind}},
+			Name: check, Kind: kind, Verdict: checker.Violation, Applies: true,
+			Violations: []checker.Found{{Kind: kind}},
 		})
 	}
 	return judge.Conclude(run)
@@ -64,7 +66,9 @@ func runShowing(j Job, kinds ...string) reports.Run {
 
 func TestOnlyTheFirstRunsOfEachCauseAreKept(t *testing.T) {
 	jobs := planRandom(t, store.Job{TimeLimit: 30 * time.Minute})
-	shown := [][]string{{}, {checker.NoTTL}, {checker.NoTTL}, {checker.NoTTL}, {checker.NoTTL, checker.Storm}, {checker.NoTTL}}
+	shown := [][]string{
+		{}, {checker.NoTTL}, {checker.NoTTL}, {checker.NoTTL}, {checker.NoTTL, checker.Storm}, {checker.NoTTL},
+	}
 	for _, order := range [][]int{{0, 1, 2, 3, 4, 5}, {5, 4, 3, 2, 1, 0}, {3, 5, 1, 0, 4, 2}} {
 		root := t.TempDir()
 		k := newKeeper(root, jobs)

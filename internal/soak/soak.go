@@ -68,7 +68,8 @@ type Cause struct {
 	// Violations counts the violations with this cause, in Runs runs.
 	Violations int `json:"violations"`
 	Runs       int `json:"runs"`
-	// First is the first violation. Repeat is the command of its run, and Page the path of that run's HTML report, if any.
+	// First is the first violation. Repeat is the command of its run, and Page the path of that run's
+	// HTML report, if any.
 	First  checker.Found `json:"first"`
 	Repeat string        `json:"repeat"`
 	Page   string        `json:"page,omitempty"`
@@ -145,7 +146,8 @@ func (l *Lock) addRun(c *judge.Case) {
 			l.HeldPercent += (check.Figures[family.FigureHeldPercent] - l.HeldPercent) / float64(l.Runs)
 			for _, f := range family.All() {
 				if _, wasDrawn := check.Figures[f.FigureInjected()]; wasDrawn {
-					counts := Faults{f, figure(f.FigureInjected()), figure(f.FigureMetHold()), figure(f.FigureSkipped())}
+					injected, metHold := figure(f.FigureInjected()), figure(f.FigureMetHold())
+					counts := Faults{f, injected, metHold, figure(f.FigureSkipped())}
 					l.Faults = addFaults(l.Faults, counts)
 				}
 			}

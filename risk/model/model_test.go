@@ -161,6 +161,7 @@ func TestCoincidencesFavorLongHolds(t *testing.T) {
 	holds := append(slices.Repeat([]time.Duration{100 * time.Millisecond}, 9), 9100*time.Millisecond)
 	uneven := q.With(pauses.Work{Holds: holds}).coincidences(100, 1000)
 	if want := 100 * 1000 / (365 * 24 * 360.0); math.Abs(even-want) > 1e-9 || math.Abs(uneven/even-8.29) > 1e-6 {
-		t.Errorf("%g a year with equal holds, want %g; %g times as many with unequal ones, want 8.29", even, want, uneven/even)
+		t.Errorf("%g a year with equal holds, want %g; %g times as many with unequal ones, want 8.29",
+			even, want, uneven/even)
 	}
 }

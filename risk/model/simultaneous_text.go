@@ -69,7 +69,8 @@ func (s *Simultaneous) headline(sentences []string) (lines []string) {
 			lines = append(lines, line+".")
 		}
 		lines = append(lines, fmt.Sprintf(
-			"The two faults meet %s times a year if they are independent, and up to %s times if one cause produces both.",
+			"The two faults meet %s times a year if they are independent, "+
+				"and up to %s times if one cause produces both.",
 			formatSmallRate(c.IfIndependent), formatRate(c.AtMost)))
 	}
 	if s != nil && s.Unknown != "" {
@@ -106,7 +107,8 @@ func (s *Simultaneous) remarks() (out []string) {
 		out = append(out, "The figures for these runs count the holds that the faults strike. Harm also needs the "+
 			"circumstances of the run and a waiting client. The tables omit it, also for the alternatives.")
 	case s.Unknown == "" && len(s.Searched) > 1:
-		out = append(out, fmt.Sprintf("A search of the largest %s found no pair that does harm where neither fault does alone.",
+		out = append(out, fmt.Sprintf(
+			"A search of the largest %s found no pair that does harm where neither fault does alone.",
 			strings.Join(s.Searched, ", ")))
 	}
 	return out

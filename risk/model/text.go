@@ -233,8 +233,8 @@ func (r *Report) Remarks() []string {
 			out = append(out, fmt.Sprintf("Assumed for %s: %s.", p.cause.name, rate(&q.Causes).Source))
 		}
 	}
-	return append(out, "All rates are per year, with 95% intervals. Not simulated: three faults at once, two of one kind, "+
-		"late messages and clocks that run fast; see docs/explanation/risk-model.md.")
+	return append(out, "All rates are per year, with 95% intervals. Not simulated: three faults at once, "+
+		"two of one kind, late messages and clocks that run fast; see docs/explanation/risk-model.md.")
 }
 
 // describe summarizes an input file.

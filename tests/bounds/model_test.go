@@ -49,7 +49,8 @@ func TestSearchAgreesWithModel(t *testing.T) {
 				outcome := outcomeOf(got, fewest)
 				tally[outcome]++
 				if outcome != rightlySafe && outcome != rightlyUnsafe {
-					t.Errorf("%s: %s\nmodel: %s\nsearch: %s\n%s", harm, outcome, describeModel(fewest), describe(got), q)
+					t.Errorf("%s: %s\nmodel: %s\nsearch: %s\n%s",
+						harm, outcome, describeModel(fewest), describe(got), q)
 				}
 			}
 		})

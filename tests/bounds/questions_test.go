@@ -38,7 +38,8 @@ func (q question) model(slack time.Duration) map[bounds.Harm]int {
 	}
 	b := saferegion.Bounds{
 		TTL: q.TTL, Work: q.Work, Nodes: q.Nodes, ClockRate: q.ClockRate, AtOnce: q.AtOnce, RivalLag: slack,
-		Pause: q.Pause, LateMessage: q.LateMessage, CutOff: q.CutOff, Step: q.ClockStep.By, StepNodes: q.ClockStep.Nodes,
+		Pause: q.Pause, LateMessage: q.LateMessage, CutOff: q.CutOff,
+		Step: q.ClockStep.By, StepNodes: q.ClockStep.Nodes,
 	}
 	losses := map[string]time.Duration{"always": 0, "everysec": time.Second, "none": saferegion.Everything}
 	b.Outage = saferegion.Outage{Nodes: q.Crash.Nodes, AtLeast: q.Crash.DownAtLeast, Loses: losses[q.Crash.AOF]}

@@ -26,14 +26,18 @@ func TestWithin(t *testing.T) {
 		passes bool
 		want   string
 	}{
-		{"unsafe", holdfast.Config{New: redlock.New, Quorum: true, Within: file}, false, `Config.Scenarios to "` + saved},
-		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1}, false, "updates: lost-update"},
+		{"unsafe", holdfast.Config{New: redlock.New, Quorum: true, Within: file},
+			false, `Config.Scenarios to "` + saved},
+		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1},
+			false, "updates: lost-update"},
 		{"longer TTL", holdfast.Config{New: basic.New, Within: file, TTL: 12 * time.Second}, true, "NO HARM FOUND"},
-		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}}, false, "--- PASS: TestWithin/calm"},
+		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}},
+			false, "--- PASS: TestWithin/calm"},
 		{"missing file", holdfast.Config{New: basic.New, Within: "missing.yaml"}, false, "read bounds"},
 	}
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, file), []byte("{work: 5s, pause: 4s, clock-step: {by: 2s}}"), 0o644); err != nil {
+	const content = "{work: 5s, pause: 4s, clock-step: {by: 2s}}"
+	if err := os.WriteFile(filepath.Join(dir, file), []byte(content), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()

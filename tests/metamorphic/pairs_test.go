@@ -63,7 +63,9 @@ func mutants(t *testing.T) (all []*subject) {
 		}
 		mutant, _ := catalogue.Find(e.Lock)
 		job := store.Job{Seed: e.Witness.Seed, TTL: e.Witness.TTL}
-		all = append(all, &subject{scenario: load(t, name), lock: e.Lock, twin: mutant.TwinOf, job: job, target: e.Want.Finding})
+		all = append(all, &subject{
+			scenario: load(t, name), lock: e.Lock, twin: mutant.TwinOf, job: job, target: e.Want.Finding,
+		})
 	}
 	return all
 }

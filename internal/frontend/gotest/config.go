@@ -85,7 +85,8 @@ func (c Config) validate() error {
 	case c.ServerPath != "" && c.Servers != nil:
 		return errors.New("Config.ServerPath runs a server in virtual time, and Config.Servers in real time: keep one of them")
 	case c.Within != "" && c.Servers != nil:
-		return errors.New("Config.Within needs hundreds of exact runs in the simulator, and cannot be used with Config.Servers")
+		return errors.New("Config.Within needs hundreds of exact runs in the simulator, " +
+			"and cannot be used with Config.Servers")
 	case c.MinHold < 0:
 		return fmt.Errorf("Config.MinHold is %v: set it to a positive duration, or leave it out", c.MinHold)
 	case c.FixedTTL > 0 && c.TTL != 0 && c.TTL != c.FixedTTL:

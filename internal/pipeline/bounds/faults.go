@@ -73,7 +73,8 @@ func (s script) stepsOf(f sizedFault) nemesis.Plan {
 	case FaultPause:
 		step.Fault = nemesis.Pause{Client: holder}
 	case FaultClockStep:
-		step.Fault, step.For = nemesis.Clock{Node: s.targets(f), Jump: span(max(f.size, time.Millisecond))}, nemesis.Span{}
+		step.Fault = nemesis.Clock{Node: s.targets(f), Jump: span(max(f.size, time.Millisecond))}
+		step.For = nemesis.Span{}
 	case FaultCutOff:
 		step = s.cutOff(f)
 	case FaultCrash:
@@ -158,7 +159,8 @@ func (s script) failover(f sizedFault) nemesis.Plan {
 		{When: when, Fault: nemesis.Failover{}},
 	}
 	if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {
-		steps = append(steps, nemesis.Step{When: when, Fault: cut("clients", []string{"nodes"}, cluster.Reset), For: span(down)})
+		outage := cut("clients", []string{"nodes"}, cluster.Reset)
+		steps = append(steps, nemesis.Step{When: when, Fault: outage, For: span(down)})
 	}
 	return steps
 }

@@ -185,7 +185,8 @@ func (b Bounds) check(fail func(path, format string, args ...any)) {
 		}
 	}
 	if isInRange := b.ClockRate >= 0 && b.ClockRate <= 1; !isInRange {
-		fail("/clock-rate", "a clock rate of %s is out of range: must be between 0%% and 100%%", ClockRate.Format(b.ClockRate))
+		fail("/clock-rate", "a clock rate of %s is out of range: must be between 0%% and 100%%",
+			ClockRate.Format(b.ClockRate))
 	}
 	count := func(path, what string, n, least, most int) {
 		if n < least || n > most {

@@ -14,7 +14,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-const everyKey = `ttl: 20s, nodes: 3, topology: sentinel, resource: plain, work: 5s, clock-rate: 0.5%, at-once: 3, pause: 4s,
+const everyKey = `ttl: 20s, nodes: 3, topology: sentinel, resource: plain, work: 5s, clock-rate: 0.5%,
+ at-once: 3, pause: 4s,
  clock-step: {by: 2s, nodes: 2}, late-message: 20ms, cut-off: 3s, crash: {nodes: 2, aof: none, down-at-least: 12s},
  failover: {lag: 100ms, down-at-least: 6s}, harm: lost-update`
 
@@ -91,7 +92,8 @@ func TestErrorsHaveTheirPlace(t *testing.T) {
 }
 
 func TestScale(t *testing.T) {
-	want := parse(t, `ttl: 20s, nodes: 3, topology: sentinel, resource: plain, work: 10s, clock-rate: 1%, at-once: 3, pause: 8s,
+	want := parse(t, `ttl: 20s, nodes: 3, topology: sentinel, resource: plain, work: 10s, clock-rate: 1%,
+ at-once: 3, pause: 8s,
  clock-step: {by: 4s, nodes: 2}, late-message: 40ms, cut-off: 6s, crash: {nodes: 2, aof: none, down-at-least: 6s},
  failover: {lag: 200ms, down-at-least: 3s}, harm: lost-update`)
 	if got := parse(t, everyKey).Scale(1); !reflect.DeepEqual(got, want) {

@@ -31,7 +31,8 @@ func lockNamed(t *testing.T, name string) Lock {
 	t.Helper()
 	switch name {
 	case "redlock-checks":
-		return InProcess(own.Redlock().Variant(name, func(s *impl.Spec) { s.New, s.Drift = redlock.NewWithValidity, redlock.Drift }))
+		checksValidity := func(s *impl.Spec) { s.New, s.Drift = redlock.NewWithValidity, redlock.Drift }
+		return InProcess(own.Redlock().Variant(name, checksValidity))
 	case "expiry-in-value":
 		return InProcess(scripted(name, `local t = redis.call("TIME") local now = t[1] * 1000 + math.floor(t[2] / 1000)
 if tonumber(redis.call("HGET", KEYS[1], "until") or 0) > now then return 0 end

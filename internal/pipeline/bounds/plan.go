@@ -130,7 +130,8 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 		add(d.topology.Replicates(), placement{point: atGrant, onReplicas: true})
 	case FaultCutOff:
 		add(renews, placement{point: beforeRenewal, cut: drops}, placement{point: beforeRenewal, cut: resets})
-		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal}, placement{point: atRenewal, cut: drops})
+		add(renews, placement{point: beforeRenewal})
+		add(renews, placement{point: atRenewal}, placement{point: atRenewal, cut: drops})
 		add(true, placement{point: atGrant, cut: resets})
 		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
 		add(hasVote, placement{point: atVote, cut: drops}, placement{point: atVote, cut: resets})

@@ -12,7 +12,8 @@ import (
 // resolution is the precision of a bisection.
 const resolution = 4 * time.Millisecond
 
-var errNeverGranted = errors.New("the holder never got the lock, although nothing but a minority of the nodes had failed")
+var errNeverGranted = errors.New(
+	"the holder never got the lock, although nothing but a minority of the nodes had failed")
 
 // calm returns the script of a set-up without faults, and its run.
 func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timeline, error) {

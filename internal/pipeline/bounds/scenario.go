@@ -217,7 +217,8 @@ func (s script) unequalCounters() nemesis.Plan {
 	var steps nemesis.Plan
 	exclude := func(client string, from, to int, lasts time.Duration) {
 		if from <= to {
-			steps = append(steps, nemesis.Step{Fault: cut(client, nodeNames(from, to), cluster.Reset), For: span(lasts)})
+			fault := cut(client, nodeNames(from, to), cluster.Reset)
+			steps = append(steps, nemesis.Step{Fault: fault, For: span(lasts)})
 		}
 	}
 	switch s.setup {

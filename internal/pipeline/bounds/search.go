@@ -88,7 +88,8 @@ func (s *Search) Harmful(ctx context.Context, b Bounds, harm Harm) (bool, error)
 func (s *Search) Verdict(ctx context.Context, b Bounds) *Result {
 	d, applied := s.lock.deploy(b)
 	r := &Result{
-		Schema: ResultSchema, Lock: s.lock.Spec.Name, Topology: d.topology, Nodes: d.nodes, Bounds: applied, job: s.lock.Job,
+		Schema: ResultSchema, Lock: s.lock.Spec.Name, Topology: d.topology, Nodes: d.nodes,
+		Bounds: applied, job: s.lock.Job,
 	}
 	before := s.runs
 	for _, harm := range b.Harms {
@@ -143,7 +144,8 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 		r.Assumptions = append(r.Assumptions, "the lock has its fixed TTL of "+TTL.Format(b.Get(TTL)))
 	}
 	if asked.Work != b.Work {
-		r.Assumptions = append(r.Assumptions, fmt.Sprintf("the work takes %v, the least that the search resolves", b.Work))
+		r.Assumptions = append(r.Assumptions,
+			fmt.Sprintf("the work takes %v, the least that the search resolves", b.Work))
 	}
 	sc, calm, err := s.calm(ctx, b, freeLock)
 	if err != nil {

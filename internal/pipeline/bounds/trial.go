@@ -43,7 +43,8 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 	if found, err := s.tryAmountsOfWork(ctx, sc, p, harm); found != nil || err != nil {
 		return found, err
 	}
-	why := fmt.Sprintf("a %s that is %v longer does harm, and the trace of this lock does not show the worst moment for it",
+	why := fmt.Sprintf(
+		"a %s that is %v longer does harm, and the trace of this lock does not show the worst moment for it",
 		sc.faults[i].fault, slack)
 	return &evidence{plan: p, script: sc, nearMiss: why}, nil
 }
@@ -99,7 +100,8 @@ func (s *Search) challenge(ctx context.Context, sc script, alone *timeline, harm
 	first := slices.IndexFunc(alone.openings, func(o opening) bool { return o.isFree })
 	if first >= 0 && sc.seesNearMisses(alone, harm) {
 		if left := deadline - alone.openings[first].at; left > 0 && left < precision {
-			why := fmt.Sprintf("the lock is free %v before a hold ends, which no rival was fast enough to use", justAfter(left))
+			why := fmt.Sprintf("the lock is free %v before a hold ends, which no rival was fast enough to use",
+				justAfter(left))
 			return &evidence{script: sc, nearMiss: why}, nil
 		}
 	}

@@ -69,7 +69,8 @@ func TestKeyLostBeforeTheGrantArrives(t *testing.T) {
 		{T: 2, Nemesis: &history.Nemesis{ID: 1, Fault: "flush", Phase: history.Start, On: []string{"n1"}}},
 		{T: 3, Op: &history.Op{Client: "c1", F: history.Acquire, Type: history.OK, Lock: "a", Acq: 1}},
 	}}
-	found := []checker.Found{{Kind: checker.NeverThere, Ops: []int{4}, Roles: checker.Roles{checker.RoleHolder: 4, checker.RoleLoss: 4}}}
+	roles := checker.Roles{checker.RoleHolder: 4, checker.RoleLoss: 4}
+	found := []checker.Found{{Kind: checker.NeverThere, Ops: []int{4}, Roles: roles}}
 	judge.Classify(h, []checker.Result{{Name: checks.Lease, Violations: found}}, judge.Setup{})
 	if found[0].Exemption != "data-loss" {
 		t.Errorf("it is %s by %q", found[0].Severity, found[0].Exemption)

@@ -82,7 +82,8 @@ func (v violation) couldNotRenew() bool {
 
 // didNoDamage reports whether a guarded resource accepted no stale write from the parties.
 func (v violation) didNoDamage() bool {
-	isJudged := v.History.Header.Resource == "guarded" && v.isConclusive(checks.Updates) && v.isConclusive(checks.Fencing)
+	isGuarded := v.History.Header.Resource == "guarded"
+	isJudged := isGuarded && v.isConclusive(checks.Updates) && v.isConclusive(checks.Fencing)
 	return isJudged && !slices.ContainsFunc(v.parties, func(a *facts.Acquisition) bool { return v.damaging[a] })
 }
 
@@ -151,7 +152,9 @@ func (v violation) blockers() (all []*facts.Acquisition) {
 		return nil
 	}
 	first, _ := v.Span(v.Found)
-	end := sort.Search(len(v.Acquisitions), func(i int) bool { return v.Acquisitions[i].InvokeIndex > slices.Max(v.Ops) })
+	end := sort.Search(len(v.Acquisitions), func(i int) bool {
+		return v.Acquisitions[i].InvokeIndex > slices.Max(v.Ops)
+	})
 	oldest := first - facts.LongestWay*int64(v.History.Header.TTL)
 	for _, a := range slices.Backward(v.Acquisitions[:end]) {
 		if a.Invoked < oldest-int64(v.History.Header.TTL) {
@@ -237,7 +240,9 @@ func recoversFromFailingFast(v violation) bool {
 	last := slices.Max(v.Ops)
 	var failedFast, granted bool
 	dead := map[string]bool{}
-	next := sort.Search(len(v.Acquisitions), func(i int) bool { return v.Acquisitions[i].InvokeIndex > first.InvokeIndex })
+	next := sort.Search(len(v.Acquisitions), func(i int) bool {
+		return v.Acquisitions[i].InvokeIndex > first.InvokeIndex
+	})
 	for _, a := range v.Acquisitions[next:] {
 		asked := len(v.Keys.During(a)) > 0
 		switch {

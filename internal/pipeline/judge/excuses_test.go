@@ -40,7 +40,8 @@ func play(t *testing.T, lock, settings, faults string) (judge.Run, *history.Hist
 	t.Helper()
 	text := "name: case\nabout: A case.\nclients: 2\n" + settings + "nemesis: [" + faults + "]\n"
 	kit := runs.Kit{Find: catalogue.Find, Settle: demonstrate.Settle}
-	run, h := kit.Play(t.Context(), store.Job{Scenario: "case", Inline: text, Lock: lock, World: "sim", Seed: 1, Auto: true}, runs.Keep{})
+	job := store.Job{Scenario: "case", Inline: text, Lock: lock, World: "sim", Seed: 1, Auto: true}
+	run, h := kit.Play(t.Context(), job, runs.Keep{})
 	if run.Error != "" {
 		t.Fatal(run.Error)
 	}
@@ -59,28 +60,40 @@ func firstOf(t *testing.T, results []checker.Result, check string) checker.Found
 // TestCauseOfAnOverlap has each exemption beside runs in which the same kind of fault explains nothing.
 func TestCauseOfAnOverlap(t *testing.T) {
 	for _, c := range []struct{ name, lock, settings, faults, exemption, because string }{
-		{"a jump past the expiry", "basic", shortWork, inHold + "clock: {node: n1, jump: 2ttl}}", "clock-jump", "n1's clock expired c1's key"},
+		{"a jump past the expiry", "basic", shortWork,
+			inHold + "clock: {node: n1, jump: 2ttl}}", "clock-jump", "n1's clock expired c1's key"},
 		{"the healing of a clock that is behind", "basic", shortWork,
-			"{when: {at: 0}, clock: {node: n1, jump: -2ttl}, for: 0.05ttl}", "clock-jump", "n1's clock expired c1's key"},
+			"{when: {at: 0}, clock: {node: n1, jump: -2ttl}, for: 0.05ttl}",
+			"clock-jump", "n1's clock expired c1's key"},
 		{"a tiny step in an overrun", "basic", longWork, tinyStep, "no-renewal", ""},
 		{"a tiny step beside a wrong answer", "fail-open", shortWork,
 			tinyStep + ", " + inHold + "cut: {from: [c2], to: [n1], mode: reset}}", "", ""},
 		{"a flush", "basic", shortWork, inHold + "flush: {node: n1}}", "data-loss", "n1 lost c1's key"},
-		{"a flush after the second grant", "basic", longWork, "{when: {at: 1.2ttl}, flush: {node: n1}}", "no-renewal", ""},
-		{"a failover without the key", "basic", replica + shortWork, unreplicated, "data-loss", "n2 did not have c1's key"},
-		{"a flush of a token that all clients share", "fixed-identifier", shortWork, inHold + "flush: {node: n1}}", "data-loss", "n1 lost c1's key"},
-		{"a failover without a token that all clients share", "fixed-identifier", replica + shortWork, unreplicated, "data-loss", "n2 did not"},
+		{"a flush after the second grant", "basic", longWork,
+			"{when: {at: 1.2ttl}, flush: {node: n1}}", "no-renewal", ""},
+		{"a failover without the key", "basic", replica + shortWork,
+			unreplicated, "data-loss", "n2 did not have c1's key"},
+		{"a flush of a token that all clients share", "fixed-identifier", shortWork,
+			inHold + "flush: {node: n1}}", "data-loss", "n1 lost c1's key"},
+		{"a failover without a token that all clients share", "fixed-identifier", replica + shortWork,
+			unreplicated, "data-loss", "n2 did not"},
 		{"a failover with the key", "basic", replica + longWork, inHold + "failover: {}}", "no-renewal", ""},
-		{"the shared node loses its vote", "redlock", fiveNodes + shortWork, bareMajorities + inHold + "flush: {node: n3}}", "vote-loss", "n3 lost"},
-		{"a majority loses its votes", "redlock", fiveNodes + shortWork, inHold + "flush: {node: [n1, n2, n3]}}", "data-loss", "n2 lost"},
+		{"the shared node loses its vote", "redlock", fiveNodes + shortWork,
+			bareMajorities + inHold + "flush: {node: n3}}", "vote-loss", "n3 lost"},
+		{"a majority loses its votes", "redlock", fiveNodes + shortWork,
+			inHold + "flush: {node: [n1, n2, n3]}}", "data-loss", "n2 lost"},
 		{"a lost vote that gives the rival no quorum", "redlock-quorum-by-client", fiveNodes + shortWork,
 			oneVote + "{when: {op: acquire, type: ok, client: c2}, flush: {node: n1}}", "", ""},
-		{"a pause past the lease", "watchdog", longWork, inHold + "pause: {client: caller}, for: 1.2ttl}", "paused-holder", "c1 was paused"},
-		{"a brief pause of a lock that renews too late", lateRenewer, longWork, inHold + "pause: {client: caller}, for: 1ms}", "", ""},
-		{"a cut of the holder", "watchdog", longWork, inHold + "cut: {from: [caller], to: [n1]}}", "no-notification", "hindered c1"},
+		{"a pause past the lease", "watchdog", longWork,
+			inHold + "pause: {client: caller}, for: 1.2ttl}", "paused-holder", "c1 was paused"},
+		{"a brief pause of a lock that renews too late", lateRenewer, longWork,
+			inHold + "pause: {client: caller}, for: 1ms}", "", ""},
+		{"a cut of the holder", "watchdog", longWork,
+			inHold + "cut: {from: [caller], to: [n1]}}", "no-notification", "hindered c1"},
 		{"a brief cut of a lock that renews too late", lateRenewer, longWork,
 			inHold + "cut: {from: [caller], to: [n1], mode: reset}, for: 1ms}", "", ""},
-		{"a cut of the rival", lateRenewer, longWork, inHold + "cut: {from: [c2], to: [n1], mode: reset}, for: 0.5ttl}", "", ""},
+		{"a cut of the rival", lateRenewer, longWork,
+			inHold + "cut: {from: [c2], to: [n1], mode: reset}, for: 0.5ttl}", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run, _ := play(t, c.lock, c.settings, c.faults)
@@ -88,7 +101,8 @@ func TestCauseOfAnOverlap(t *testing.T) {
 			if v.Exemption != c.exemption || (v.Severity == checks.Bug) != (c.exemption == "") {
 				t.Errorf("%s by %q, want %q: %s", v.Severity, v.Exemption, c.exemption, v.Summary)
 			}
-			if got := strings.Join(v.Because, "; "); !strings.Contains(got, c.because) || (got == "") != (c.because == "") {
+			got := strings.Join(v.Because, "; ")
+			if !strings.Contains(got, c.because) || (got == "") != (c.because == "") {
 				t.Errorf("because %q, want %q", got, c.because)
 			}
 		})
@@ -101,13 +115,16 @@ func TestCauseWithoutATrace(t *testing.T) {
 	for _, c := range []struct{ name, lock, settings, faults, exemption string }{
 		{"a jump past the expiry", "basic", shortWork, inHold + "clock: {node: n1, jump: 2ttl}}", "clock-jump"},
 		{"a fast clock", "basic", shortWork, inHold + "clock: {node: n1, rate: 50}}", "clock-jump"},
-		{"an empty restart", "basic", shortWork, inHold + "kill: {node: n1, restart: lose}, for: 0.01ttl}", "data-loss"},
+		{"an empty restart", "basic", shortWork,
+			inHold + "kill: {node: n1, restart: lose}, for: 0.01ttl}", "data-loss"},
 		{"a failover", "basic", replica + shortWork, unreplicated, "undetermined"},
-		{"one of five loses its keys", "redlock", fiveNodes + shortWork, bareMajorities + inHold + "flush: {node: n3}}", "undetermined"},
+		{"one of five loses its keys", "redlock", fiveNodes + shortWork,
+			bareMajorities + inHold + "flush: {node: n3}}", "undetermined"},
 		{"a tiny step", "fail-open", shortWork, refused + tinyStep, ""},
 		{"a step back", "fail-open", shortWork, refused + inHold + "clock: {node: n1, jump: -2ttl}}", ""},
 		{"a script flush", "fail-open", shortWork, refused + inHold + "flush: {node: n1, scripts: true}}", ""},
-		{"a restart with the data", "fail-open", shortWork, refused + inHold + "kill: {node: n1, restart: keep}, for: 0.01ttl}", ""},
+		{"a restart with the data", "fail-open", shortWork,
+			refused + inHold + "kill: {node: n1, restart: keep}, for: 0.01ttl}", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, h := play(t, c.lock, c.settings, c.faults)
@@ -127,8 +144,10 @@ func TestCauseWithoutATrace(t *testing.T) {
 // TestCauseOfAnOrphan: only a fault that met the key's own calls excuses it.
 func TestCauseOfAnOrphan(t *testing.T) {
 	for _, c := range []struct{ name, lock, faults, exemption string }{
-		{"a lost script", "evalsha-without-fallback", "{when: {op: release, type: ok, client: c2}, flush: {node: n1, scripts: true}}", "until-expiry"},
-		{"a pause of another client", "release-of-another-key", "{when: {at: 0.05ttl}, pause: {client: c2}, for: 0.1ttl}", ""},
+		{"a lost script", "evalsha-without-fallback",
+			"{when: {op: release, type: ok, client: c2}, flush: {node: n1, scripts: true}}", "until-expiry"},
+		{"a pause of another client", "release-of-another-key",
+			"{when: {at: 0.05ttl}, pause: {client: c2}, for: 0.1ttl}", ""},
 		{"a tiny step", "release-of-another-key", tinyStep, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -217,7 +217,9 @@ func linkEffects(trace *attribution.Trace, results []checker.Result) {
 				v.EffectOf = key
 			}
 		}
-		isSame := func(o linked) bool { return o.Kind == v.Kind && o.Exemption == v.Exemption && o.EffectOf == v.EffectOf }
+		isSame := func(o linked) bool {
+			return o.Kind == v.Kind && o.Exemption == v.Exemption && o.EffectOf == v.EffectOf
+		}
 		for _, a := range parties {
 			if !slices.ContainsFunc(about[a], isSame) {
 				about[a] = append(about[a], v)

@@ -16,7 +16,8 @@ import (
 // last round, in which the rival overwrites it.
 func overlapsIn(rounds int) *history.History {
 	h := &history.History{Header: history.Header{
-		Schema: history.Schema, Lock: "basic", World: "sim", Topology: "single", Nodes: 1, Clients: 2, TTL: time.Second, Traced: true,
+		Schema: history.Schema, Lock: "basic", World: "sim", Topology: "single", Nodes: 1, Clients: 2,
+		TTL: time.Second, Traced: true,
 	}}
 	var now int64
 	add := func(e history.Event) {
@@ -28,7 +29,8 @@ func overlapsIn(rounds int) *history.History {
 		h.Events = append(h.Events, e)
 	}
 	call := func(acq int, f string, server *history.Server) {
-		op := history.Op{Process: acq % 2, Client: fmt.Sprint("c", 1+acq%2), F: f, Type: history.Invoke, Lock: "a", Acq: acq}
+		client := fmt.Sprint("c", 1+acq%2)
+		op := history.Op{Process: acq % 2, Client: client, F: f, Type: history.Invoke, Lock: "a", Acq: acq}
 		answer := op
 		answer.Type, server.Client = history.OK, op.Client
 		add(history.Event{Op: &op})
@@ -36,7 +38,8 @@ func overlapsIn(rounds int) *history.History {
 		add(history.Event{Op: &answer})
 	}
 	acquire := func(acq int) {
-		call(acq, history.Acquire, &history.Server{Cmd: "SET", Reply: "OK", Owner: fmt.Sprintf("c%d#%d", 1+acq%2, acq), PTTL: 1000})
+		owner := fmt.Sprintf("c%d#%d", 1+acq%2, acq)
+		call(acq, history.Acquire, &history.Server{Cmd: "SET", Reply: "OK", Owner: owner, PTTL: 1000})
 	}
 	for round := 1; round <= rounds; round++ {
 		holder, rival := 2*round, 2*round+1
@@ -66,7 +69,9 @@ func TestABugAfterManyLimitsIsCountedAndListed(t *testing.T) {
 	if bug.Key != checker.ForeignOverwrite || bug.Violations[0].Kind != bug.Key || !maps.Equal(bug.ByName, wantBug) {
 		t.Errorf("the bug %s has %v, want %v", bug.Key, bug.ByName, wantBug)
 	}
-	wantLimit := map[string]int{"lease: data-lost": rounds - 1, "exclusion: broken": rounds - 1, "linearizability: not-linearizable": 1}
+	wantLimit := map[string]int{
+		"lease: data-lost": rounds - 1, "exclusion: broken": rounds - 1, "linearizability: not-linearizable": 1,
+	}
 	if limit.Key != "data-loss" || limit.Count != 2*rounds-1 || !maps.Equal(limit.ByName, wantLimit) {
 		t.Errorf("the limit %s has %d violations: %v, want %v", limit.Key, limit.Count, limit.ByName, wantLimit)
 	}
@@ -89,7 +94,8 @@ func TestRecallDismissesUnlistedSuspicions(t *testing.T) {
 	stored := Finish(Conclude(live))
 	again := Finish(Recall(Conclude(Check(Run{}, h, Setup{})), stored))
 	if got, want := IncidentsOf(again), IncidentsOf(stored); !reflect.DeepEqual(got, want) {
-		t.Errorf("checked again: %d causes, of which the last has %v; stored: %v", len(got), got[len(got)-1].ByName, want[len(want)-1].ByName)
+		t.Errorf("checked again: %d causes, of which the last has %v; stored: %v",
+			len(got), got[len(got)-1].ByName, want[len(want)-1].ByName)
 	}
 }
 
@@ -110,15 +116,22 @@ func BenchmarkJudge(b *testing.B) {
 func TestALossThatARealServerReportsLate(t *testing.T) {
 	const ms = int64(time.Millisecond)
 	acquire := func(at int64, acq int, kind history.Type) history.Event {
-		op := history.Op{Process: acq, Client: fmt.Sprint("c", acq), F: history.Acquire, Type: kind, Lock: "a", Acq: acq}
+		op := history.Op{
+			Process: acq, Client: fmt.Sprint("c", acq), F: history.Acquire, Type: kind, Lock: "a", Acq: acq,
+		}
 		return history.Event{T: at * ms, Op: &op}
 	}
 	for restart, want := range map[string]string{"restarts empty": "data-loss", "restarts with its data": ""} {
-		set := history.Server{Node: "n1", Clock: ms, Client: "c1", Cmd: "SET", Key: "a", Reply: "OK", Owner: "c1#1", PTTL: 1000}
-		kill := history.Nemesis{ID: 1, Fault: "kill", Phase: history.Start, On: []string{"n1"}, What: "n1 killed, " + restart}
+		set := history.Server{
+			Node: "n1", Clock: ms, Client: "c1", Cmd: "SET", Key: "a", Reply: "OK", Owner: "c1#1", PTTL: 1000,
+		}
+		kill := history.Nemesis{
+			ID: 1, Fault: "kill", Phase: history.Start, On: []string{"n1"}, What: "n1 killed, " + restart,
+		}
 		h := &history.History{Header: history.Header{World: "process", Topology: "single", Nodes: 1, TTL: time.Second}}
 		h.Events = []history.Event{
-			acquire(0, 1, history.Invoke), {T: ms, Server: &set}, acquire(2, 1, history.OK), {T: 30 * ms, Nemesis: &kill},
+			acquire(0, 1, history.Invoke), {T: ms, Server: &set}, acquire(2, 1, history.OK),
+			{T: 30 * ms, Nemesis: &kill},
 			acquire(100, 2, history.Invoke), acquire(110, 2, history.OK),
 			{T: 120 * ms, Nemesis: &history.Nemesis{ID: 1, Fault: "kill", Phase: history.Stop, On: []string{"n1"}}},
 		}

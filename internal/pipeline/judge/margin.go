@@ -85,16 +85,18 @@ func (m *Margin) title() string {
 	case b.Harmless == nil:
 		return "the margin is less than " + required
 	case !b.IsExact():
-		return fmt.Sprintf("the margin is between %s and %s, not %s", Percent(*b.Harmless), Percent(b.Harmful), required)
+		return fmt.Sprintf("the margin is between %s and %s, not %s",
+			Percent(*b.Harmless), Percent(b.Harmful), required)
 	case b.Harmful <= 0:
-		return fmt.Sprintf("the margin is %s, not %s: there is harm within the bounds themselves", Percent(*b.Harmless), required)
+		return fmt.Sprintf("the margin is %s, not %s: there is harm within the bounds themselves",
+			Percent(*b.Harmless), required)
 	}
 	return fmt.Sprintf("the margin is %s, not %s", Percent(*b.Harmless), required)
 }
 
 func (m *Margin) advice() string {
-	const lead = "Undo the change that has cost the margin, or see which TTL or bound restores it with explore --within. " +
-		"A baseline cannot accept this finding"
+	const lead = "Undo the change that has cost the margin, or see which TTL or bound restores it with " +
+		"explore --within. A baseline cannot accept this finding"
 	if b := m.Bisection; b != nil && b.Harmless != nil {
 		return fmt.Sprintf("%s: to accept it, write margin: %s in the suite.", lead, Percent(*b.Harmless))
 	}
@@ -156,7 +158,9 @@ func marginGaps(c *Case) (gaps []Gap) {
 		reasons = append(reasons, "the replay failed: "+WhyFailed(c.Run.Error))
 	}
 	for _, reason := range reasons {
-		gaps = append(gaps, Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: reason, State: New, Runs: 1, Repeat: c.Repeat})
+		gaps = append(gaps, Gap{
+			Lock: c.Lock, Scenario: c.Scenario, Reason: reason, State: New, Runs: 1, Repeat: c.Repeat,
+		})
 	}
 	return gaps
 }

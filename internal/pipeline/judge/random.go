@@ -19,7 +19,8 @@ type Shrunk struct {
 	// Seed is a seed with which the simulator shows the cause, and Faults describes the faults of that run.
 	Seed   uint64   `json:"seed,omitempty"`
 	Faults []string `json:"faults,omitempty"`
-	// File is where the scenario was saved, and Repeat is the command that runs it. Both are empty if nothing is stored.
+	// File is where the scenario was saved, and Repeat is the command that runs it.
+	// Both are empty if nothing is stored.
 	File   string `json:"file,omitempty"`
 	Repeat string `json:"repeat,omitempty"`
 	// Runs is the number of runs that shrinking took.

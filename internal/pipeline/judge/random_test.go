@@ -38,7 +38,8 @@ func TestExitCodesUnderRandomFaults(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d", name, got, c.want)
 		}
 	}
-	if got := evaluated(Report{}, append(slices.Repeat([]*Run{runOf("s")}, 9), hardlyHeld)...).ExitCode; got != ExitUnknown {
+	tenRuns := append(slices.Repeat([]*Run{runOf("s")}, 9), hardlyHeld)
+	if got := evaluated(Report{}, tenRuns...).ExitCode; got != ExitUnknown {
 		t.Errorf("a rare gap of a scenario without random faults gives exit code %d", got)
 	}
 }
@@ -56,7 +57,8 @@ func TestExitCodeOfOneRandomRun(t *testing.T) {
 	} {
 		r := runOf("s", c.violation)
 		figures := map[string]float64{family.FigureHolds: 1}
-		r.Checks = append(r.Checks, checker.Result{Name: checks.Coverage, Verdict: c.coverage, Applies: true, Figures: figures})
+		coverage := checker.Result{Name: checks.Coverage, Verdict: c.coverage, Applies: true, Figures: figures}
+		r.Checks = append(r.Checks, coverage)
 		if got := ExitCode([]Run{Conclude(*r)}); got != c.want {
 			t.Errorf("%s with coverage %s: exit code %d, want %d", c.violation, c.coverage, got, c.want)
 		}

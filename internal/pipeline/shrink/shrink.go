@@ -179,13 +179,14 @@ func (s *shrinker) restage(rec *recording) {
 	}
 }
 
-// restageWithOtherDurations is for an incident that depends on state from long before, such as a fencing counter. At the
-// start of a run, the same faults do the same harm only if they end at other times.
+// restageWithOtherDurations is for an incident that depends on state from long before, such as a fencing counter.
+// At the start of a run, the same faults do the same harm only if they end at other times.
 func (s *shrinker) restageWithOtherDurations(rec *recording, attempts int) {
 	violations := s.violationsIn(rec.run)
 	rng := rand.New(rand.NewPCG(rec.run.Seed, 0))
 	for attempt := 0; attempt < attempts && len(violations) > 0 && !s.isDone(); attempt++ {
-		scenario := rec.restaged(violations[attempt%min(len(violations), incidentsPerRun)], rng.IntN(originsPerIncident))
+		violation := violations[attempt%min(len(violations), incidentsPerRun)]
+		scenario := rec.restaged(violation, rng.IntN(originsPerIncident))
 		for i := range scenario.Nemesis {
 			if step := &scenario.Nemesis[i]; !step.For.IsZero() {
 				percent := 20 + rng.Int64N(100)
@@ -245,7 +246,8 @@ func (s *shrinker) removeFaults(c candidate, otherSeeds ...uint64) candidate {
 
 // simplify removes what a reader does not need, and prefers the default seed of a suite.
 func (s *shrinker) simplify(c candidate) candidate {
-	for _, simpler := range []func(*scenarios.Scenario) *scenarios.Scenario{withClients(2), withClients(3), withPlainTriggers} {
+	type simplification func(*scenarios.Scenario) *scenarios.Scenario
+	for _, simpler := range []simplification{withClients(2), withClients(3), withPlainTriggers} {
 		if scenario := simpler(c.scenario); scenario != nil {
 			if next, ok := s.try(scenario, 1, c.seed); ok {
 				c = next

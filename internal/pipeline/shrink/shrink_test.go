@@ -41,7 +41,8 @@ func TestEveryCauseShrinksToThreeFaults(t *testing.T) {
 			}
 			replay.Inline = shrunk.Scenario
 			run, _ := runner.Kit.Play(t.Context(), replay, runs.Keep{})
-			if !slices.ContainsFunc(judge.IncidentsOf(run), func(c judge.Incidents) bool { return c.Key == cause.Key }) {
+			isCause := func(c judge.Incidents) bool { return c.Key == cause.Key }
+			if !slices.ContainsFunc(judge.IncidentsOf(run), isCause) {
 				t.Errorf("%s, %s: the scenario does not show it\n%s", lock.Name, cause.Key, shrunk.Scenario)
 			}
 		}

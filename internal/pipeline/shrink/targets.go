@@ -82,7 +82,8 @@ func withClients(n int) func(*scenarios.Scenario) *scenarios.Scenario {
 	}
 }
 
-// withPlainTriggers returns a scenario whose triggers count events from the start of the run, or nil if they do already.
+// withPlainTriggers returns a scenario whose triggers count events from the start of the run,
+// or nil if they do already.
 func withPlainTriggers(s *scenarios.Scenario) *scenarios.Scenario {
 	plain := *s
 	plain.Nemesis = slices.Clone(s.Nemesis)

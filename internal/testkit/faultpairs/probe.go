@@ -150,7 +150,8 @@ func (p probe) expectClock(want promise) error {
 	}
 	passed := time.Duration(float64(second.shown.Sub(first.shown)) / speed)
 	if least, most := second.before.Sub(first.after), second.after.Sub(first.before); passed < least || passed > most {
-		return fmt.Errorf("the clock advanced by %v in %v, want the rate %g", second.shown.Sub(first.shown), most, speed)
+		return fmt.Errorf("the clock advanced by %v in %v, want the rate %g",
+			second.shown.Sub(first.shown), most, speed)
 	}
 	return nil
 }

@@ -20,7 +20,8 @@ import (
 	"github.com/holdfast-io/holdfast/reports/ladder"
 )
 
-// With buggyLock, the scenario severalCauses shows a bug in its first 30 seconds, and losses of data at 100 s and 200 s.
+// With buggyLock, the scenario severalCauses shows a bug in its first 30 seconds, and losses of data
+// at 100 s and 200 s.
 const severalCauses, buggyLock = "./testdata/incidents.yaml", "release-without-owner-check"
 
 func isDataLoss(x incident.Incident) bool { return x.Key == "data-loss" }

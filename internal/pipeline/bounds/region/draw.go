@@ -154,7 +154,8 @@ func (c *canvas) drawCurve(curve curve, row float64) {
 		}
 	}
 	if boundary.count(Edge) > 0 {
-		c.pen.Line(curve.ink, lineWidth, curve.dashes, ladder.Point{X: 10, Y: row}, ladder.Point{X: plotLeft - 6, Y: row})
+		from, to := ladder.Point{X: 10, Y: row}, ladder.Point{X: plotLeft - 6, Y: row}
+		c.pen.Line(curve.ink, lineWidth, curve.dashes, from, to)
 	}
 	c.say(curve.ink, ladder.Start, plotLeft, row, curve.label())
 }

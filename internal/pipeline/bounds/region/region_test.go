@@ -100,7 +100,8 @@ func record(r *Region) *recording {
 
 func (r *recording) Line(ladder.Ink, float64, []float64, ladder.Point, ladder.Point) {}
 func (r *recording) Fill(ink ladder.Ink, corners ...ladder.Point)                    { r.areas[ink] = corners }
-func (r *recording) Say(t ladder.Text)                                               { r.texts = append(r.texts, t.Says) }
+
+func (r *recording) Say(t ladder.Text) { r.texts = append(r.texts, t.Says) }
 
 // covers reports whether a point lies in the area of an ink.
 func (r *recording) covers(ink ladder.Ink, p ladder.Point) (isInside bool) {
@@ -154,11 +155,12 @@ func TestShadingIsTrue(t *testing.T) {
 		"unbounded":    {renewing, "{work: 5s, pause: 4s}", "work pause", "no harm found within your bounds"},
 		"hollow":       {hollow, "{work: 2s, pause: 3s}", "work pause", "mine: harm found"},
 		"two harms":    {crossing, "{work: 2s, pause: 1s}", "work pause", "two holders or lost update"},
-		"downtime":     {restart, "{work: 5s, crash: {aof: none, down-at-least: 4s}}", "work crash-downtime", "shortest"},
-		"only work":    {lease, "{work: 5s}", "work pause", "longest pause"},
-		"no faults":    {rate, "{work: 6s, pause: 4s, at-once: 0}", "work clock-rate", "\n0%\n"},
-		"no harm":      {perfect, question, "work pause", "mine: no harm found in this range"},
-		"empty":        {broken, question, "work pause", "mine: harm found even at the mildest values"},
+		"downtime": {restart, "{work: 5s, crash: {aof: none, down-at-least: 4s}}",
+			"work crash-downtime", "shortest"},
+		"only work": {lease, "{work: 5s}", "work pause", "longest pause"},
+		"no faults": {rate, "{work: 6s, pause: 4s, at-once: 0}", "work clock-rate", "\n0%\n"},
+		"no harm":   {perfect, question, "work pause", "mine: no harm found in this range"},
+		"empty":     {broken, question, "work pause", "mine: harm found even at the mildest values"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := Find(t.Context(), c.formula, c.result(t, c.file), 12)

@@ -27,7 +27,8 @@ type window struct {
 func (t *Trace) lossesInHold(a *facts.Acquisition, at int64) Evidence {
 	ended, _ := a.Outstayed(at)
 	ended = max(ended, a.LeaseEnd)
-	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: max(ended-at, t.margin()), what: a.Client + "'s lock"}
+	gain := max(ended-at, t.margin())
+	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: gain, what: a.Client + "'s lock"}
 	if t.renews() { // its renewals are invisible too
 		w.sureGain = t.ttl
 	} else if ended <= at {

@@ -15,7 +15,8 @@ import (
 // they are not responsible.
 type Evidence struct {
 	Acts []Act
-	// Doubt is set instead of Acts if a fault of a server may be the cause, and the history does not show whether it is.
+	// Doubt is set instead of Acts if a fault of a server may be the cause, and the history does not show
+	// whether it is.
 	Doubt string
 	// Marginal is set instead of Acts if the servers only brought forward an overlap that was about to begin anyway.
 	Marginal bool
@@ -312,7 +313,9 @@ func (t *Trace) absences(a *facts.Acquisition, index int) (all []absence) {
 
 // hasLapsed reports whether the node that was the primary after an event lacked an acquisition's token.
 func (t *Trace) hasLapsed(a *facts.Acquisition, index int) bool {
-	return slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool { return l.Index <= index && l.To >= t.timeOf(index) })
+	return slices.ContainsFunc(a.Lapses, func(l facts.Lapse) bool {
+		return l.Index <= index && l.To >= t.timeOf(index)
+	})
 }
 
 // evidenceOf describes what servers did to an acquisition's token.
@@ -322,7 +325,8 @@ func (t *Trace) evidenceOf(a *facts.Acquisition, all []absence) Evidence {
 		act := Act{Nodes: t.hitWith(x), ByClock: x.fate == expiredEarly}
 		switch {
 		case act.ByClock:
-			act.What = fmt.Sprintf("%s's clock expired %s's key at %s, %s early", x.node, a.Client, t.At(x.at), t.At(x.due-x.at))
+			act.What = fmt.Sprintf("%s's clock expired %s's key at %s, %s early",
+				x.node, a.Client, t.At(x.at), t.At(x.due-x.at))
 		case x.isHandover:
 			act.What = fmt.Sprintf("after a failover, %s did not have %s's key at %s", x.node, a.Client, t.At(x.at))
 		default:
