@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -20,24 +19,13 @@ func struck(from, to float64, kind, what string, on ...string) []history.Event {
 
 // plus returns a copy of a history with more events, in time order.
 func plus(h *history.History, more ...any) *history.History {
-	events := slices.Concat(h.Events, join(more...))
-	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.T, b.T) })
-	return &history.History{Header: h.Header, Events: events}
-}
-
-// resultOf returns the result of one check.
-func resultOf(t *testing.T, check string, h *history.History) Result {
-	t.Helper()
-	if problems := history.Validate(h); len(problems) > 0 {
-		t.Fatalf("the test's history is malformed: %v", problems)
-	}
-	return run(All()[slices.IndexFunc(All(), func(c Check) bool { return c.Name == check })], Gather(h))
+	return beside(h, join(more...)...)
 }
 
 // wantKind fails unless a check's most severe violation has the given kind. An empty kind demands that there is none.
 func wantKind(t *testing.T, name, check string, h *history.History, kind string) {
 	t.Helper()
-	if r := resultOf(t, check, h); r.Kind != kind || r.Verdict == Error {
+	if r := judged(t, check, h); r.Kind != kind || r.Verdict == Error {
 		t.Errorf("%s: %s is %s %q, want %q: %s %+v", name, check, r.Verdict, r.Kind, kind, r.Reason, r.Violations)
 	}
 }
@@ -236,16 +224,16 @@ func TestCoverageBesideHarmlessFaults(t *testing.T) {
 		"a restart before any call": struck(0, 0.1, "kill", "", "n1"),
 		"a clock step of 1 ms":      struck(0, 9, "clock", "n1 clock jumps 1ms forward", "n1"),
 	} {
-		if r := resultOf(t, checks.Coverage, plus(h, fault)); r.Verdict != Pass {
+		if r := judged(t, checks.Coverage, plus(h, fault)); r.Verdict != Pass {
 			t.Errorf("%s: %s", name, r.Reason)
 		}
 	}
 	skipped := plus(h, hit(2.5, 1, history.Skipped, "failover"))
-	if r := resultOf(t, checks.Coverage, skipped); r.Verdict != Unknown || r.Figures[FigureUnstruck] != 1 {
+	if r := judged(t, checks.Coverage, skipped); r.Verdict != Unknown || r.Figures[FigureUnstruck] != 1 {
 		t.Errorf("a written step was skipped: %s, %v", r.Verdict, r.Figures)
 	}
 	skipped.Header.Random = "failover,pause"
-	if r := resultOf(t, checks.Coverage, skipped); r.Verdict != Pass {
+	if r := judged(t, checks.Coverage, skipped); r.Verdict != Pass {
 		t.Errorf("a random step was skipped: %s", r.Reason)
 	}
 }
@@ -259,7 +247,7 @@ func TestRepeatedTokenNamesTheLatestDrop(t *testing.T) {
 			fence(ok(at+1, "c1", history.Acquire, i+1), token),
 			over(at+2, "c1", i+1), struck(at+10, at+11, "kill", fmt.Sprint("restart ", i+1), "n1"))
 	}
-	r := resultOf(t, checks.Fencing, able(basicHistory(events...), "fence"))
+	r := judged(t, checks.Fencing, able(basicHistory(events...), "fence"))
 	if len(r.Violations) != 2 {
 		t.Fatalf("want a repeated token and a smaller one: %+v", r)
 	}

@@ -47,7 +47,7 @@ type Facts struct {
 	// byClient has each client's acquisitions in invoke order.
 	byClient map[string][]*Acquisition
 	// faultIndex finds the faults near a time, and failovers caches [Facts.Failovers].
-	faultIndex faultIndex
+	faultIndex intervalTree
 	failovers  []Fault
 }
 

@@ -2,10 +2,7 @@ package facts
 
 import (
 	"math"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
@@ -16,13 +13,6 @@ import (
 // messagesPerCall is how often a slow link can delay one call: a new connection has a handshake, and a script may
 // have to be loaded.
 const messagesPerCall = 10
-
-// A history records the size of a fault, and the command that it strikes, in the fault's description.
-var (
-	sizeText    = regexp.MustCompile(`(?:slower by|jumps|comes) (?:([0-9.e+-]+) TTL)?(\S*)`)
-	rateText    = regexp.MustCompile(`runs at (\S+) times`)
-	commandText = regexp.MustCompile(`of (\S+) (?:number )?(\d+) from`)
-)
 
 // Cost returns the most time that a fault can add to one call, or by which it can put a clock off. It is [Never] for
 // a fault that can make a call fail or lose data, and if the history does not show the size.
@@ -36,16 +26,15 @@ func (x *Fault) Cost() int64 {
 // measure sets the cost of a fault whose stop is known.
 func (x *Fault) measure(ttl time.Duration) {
 	length := float64(x.Stop - x.Start)
-	cost, isKnown := parseSize(x.What, ttl)
+	cost, isKnown := x.magnitude(ttl)
 	switch x.Fault {
 	case "pause", "stall":
 		cost, isKnown = length, true
 	case "delay":
 		cost *= messagesPerCall
 	case "clock", "client-clock":
-		if m := rateText.FindStringSubmatch(x.What); m != nil {
-			rate, err := strconv.ParseFloat(m[1], 64)
-			cost, isKnown = math.Abs(rate-1)*length, err == nil
+		if rate, ok := x.Rate(); ok {
+			cost, isKnown = math.Abs(rate-1)*length, true
 		}
 	case "strike":
 	default:
@@ -56,21 +45,10 @@ func (x *Fault) measure(ttl time.Duration) {
 	}
 }
 
-// parseSize returns the nanoseconds in a description such as "c1-n1 slower by 0.2 TTL" or "clock jumps 1ms back".
-func parseSize(what string, ttl time.Duration) (size float64, ok bool) {
-	m := sizeText.FindStringSubmatch(what)
-	if m == nil || m[1]+m[2] == "" {
-		return 0, false
-	}
-	share, fixed := 0.0, time.Duration(0)
-	var err error
-	if m[1] != "" {
-		share, err = strconv.ParseFloat(m[1], 64)
-	}
-	if m[2] != "" && err == nil {
-		fixed, err = time.ParseDuration(m[2])
-	}
-	return math.Abs(share*float64(ttl) + float64(fixed)), err == nil
+// magnitude returns [Fault.Size] in nanoseconds.
+func (x *Fault) magnitude(ttl time.Duration) (size float64, ok bool) {
+	ttls, fixed, ok := x.Size()
+	return math.Abs(ttls*float64(ttl) + float64(fixed)), ok
 }
 
 // endStrikes finds when each fault on a single command had done its work. Such a fault has no recorded stop, but
@@ -81,7 +59,7 @@ func (f *Facts) endStrikes() {
 		if x.Fault != "strike" && x.Fault != "lose-reply" || len(x.On) != 1 {
 			continue
 		}
-		by, isDelay := parseSize(x.What, f.History.Header.TTL)
+		by, isDelay := x.magnitude(f.History.Header.TTL)
 		if at, ok := f.struckBy(x); ok && (!isDelay || x.isMeasured) {
 			x.spent = After(at+int64(by), LongestWay*f.History.Header.TTL)
 		}
@@ -90,20 +68,17 @@ func (f *Facts) endStrikes() {
 
 // struckBy returns a time by which a fault on a single command had met it.
 func (f *Facts) struckBy(x *Fault) (int64, bool) {
-	m := commandText.FindStringSubmatch(x.What)
-	if m == nil {
+	struck, ok := x.Struck()
+	if !ok {
 		return 0, false
 	}
-	client, node, _ := strings.Cut(x.On[0], "->")
-	if x.Fault == "lose-reply" {
-		client, node = node, client
-	}
-	left, _ := strconv.Atoi(m[2])
+	left := struck.Nth
 	last := int64(-1)
-	_, later := Split(f.Keys.ByClient[client], x.StartIndex)
+	_, later := Split(f.Keys.ByClient[struck.Client], x.StartIndex)
 	for _, s := range later {
 		isSameCommand := s.T <= last+f.Slack() // a script has an event for each of its keys
-		if s.Node != node || m[1] != "command" && m[1] != s.Cmd || isSameCommand {
+		isMatch := s.Node == struck.Node && (struck.Name == "command" || struck.Name == s.Cmd)
+		if !isMatch || isSameCommand {
 			continue
 		}
 		if last, left = s.T, left-1; left < 0 {

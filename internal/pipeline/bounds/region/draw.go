@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/internal/view/chart"
+	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 )
 
@@ -36,7 +37,7 @@ func (r *Region) Size() ladder.Point {
 }
 
 func (r *Region) plotTop() float64 {
-	return 50 + float64(len(wrap(r.subtitle(), lineLetters)))*rowHeight
+	return 50 + float64(len(reports.Wrap(r.subtitle(), lineLetters, "")))*rowHeight
 }
 
 func (r *Region) legendTop() float64 { return r.plotTop() + plotHeight + 44 }
@@ -48,7 +49,7 @@ func (r *Region) SVG() string { return ladder.InlineSVG(r.Title(), r.Size(), r.D
 func (r *Region) Draw(pen ladder.Pen) {
 	c := &canvas{Region: r, pen: pen, top: r.plotTop(), bottom: r.plotTop() + plotHeight}
 	pen.Say(ladder.Text{Ink: ladder.Words, Size: 12, Bold: true, Align: ladder.Start, X: 10, Y: 15, Says: r.Title()})
-	for i, line := range wrap(r.subtitle(), lineLetters) {
+	for i, line := range reports.Wrap(r.subtitle(), lineLetters, "") {
 		c.say(ladder.Muted, ladder.Start, 10, 32+float64(i)*rowHeight, line)
 	}
 	c.shade(Point.isHarmless, Point{X: r.X.Mild, Y: r.Y.Mild}, harmlessFill)

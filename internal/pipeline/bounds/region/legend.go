@@ -126,16 +126,3 @@ func (c curve) label() string {
 	}
 	return "limit of " + names[0]
 }
-
-// wrap breaks a sentence into lines of at most width bytes, unless a word is longer.
-func wrap(sentence string, width int) []string {
-	var lines []string
-	for _, word := range strings.Fields(sentence) {
-		if last := len(lines) - 1; last >= 0 && len(lines[last])+1+len(word) <= width {
-			lines[last] += " " + word
-			continue
-		}
-		lines = append(lines, word)
-	}
-	return lines
-}

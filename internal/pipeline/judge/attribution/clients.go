@@ -72,7 +72,7 @@ func (t *Trace) LateAccesses(v *checker.Found) (all []Overstay) {
 // or the pauses during the last lease were as long as the overstay.
 func (t *Trace) PausePast(o Overstay) (longest *Fault) {
 	from, total := max(o.Invoked, o.Ended-t.ttl), int64(0)
-	for _, x := range t.faults.during(from, o.Until) {
+	for _, x := range t.faults.During(from, o.Until) {
 		if !x.is(pause) || !x.affects(o.Client) {
 			continue
 		}
@@ -235,7 +235,7 @@ func (t *Trace) indexAt(at int64) int {
 // MissedReply returns the fault that lost or delayed a node's reply to one command of a client in [from, to].
 // It returns nil if there is none, or if the client missed several replies.
 func (t *Trace) MissedReply(client, node string, from, to int64) *Fault {
-	missed := slices.DeleteFunc(t.faults.during(from, to), func(x *Fault) bool {
+	missed := slices.DeleteFunc(t.faults.During(from, to), func(x *Fault) bool {
 		return !x.missesReply() || x.length() < t.Slight() || !t.liesBetween(x, client, "")
 	})
 	if len(missed) != 1 || !t.liesBetween(missed[0], client, node) {

@@ -1,10 +1,8 @@
 package attribution
 
 import (
-	"regexp"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
 	"time"
 
@@ -38,24 +36,17 @@ type Fault struct {
 	deed cluster.Deed
 }
 
-// A history has the parameters of a fault only in its description.
-var (
-	amountPattern  = regexp.MustCompile(`(?:jumps|slower by|comes) (\S+)( TTL)?`)
-	ratePattern    = regexp.MustCompile(`runs at (\S+) times`)
-	commandPattern = regexp.MustCompile(`(?:request|reply) of (\S+) (?:number )?(\d+) from`)
-)
-
-func (t *Trace) indexFaults() intervals[*Fault] {
-	all := make([]interval[*Fault], len(t.Faults))
+func (t *Trace) indexFaults() facts.TimeIndex[*Fault] {
+	all := make([]*Fault, len(t.Faults))
 	for i := range t.Faults {
 		x := &Fault{Fault: &t.Faults[i]}
 		x.deed = cluster.Deed(t.History.Events[x.StartIndex].Nemesis.Deed)
 		x.readParameters(t.History.Header.TTL)
 		x.until = t.endOfEffect(x)
-		all[i] = interval[*Fault]{from: x.Start, to: x.until, item: x}
+		all[i] = x
 		t.noteLostScripts(x)
 	}
-	return newIntervals(all)
+	return facts.NewTimeIndex(all, func(x *Fault) facts.Interval { return facts.Interval{From: x.Start, To: x.until} })
 }
 
 func (t *Trace) noteLostScripts(x *Fault) {
@@ -71,20 +62,13 @@ func (t *Trace) noteLostScripts(x *Fault) {
 
 func (x *Fault) readParameters(ttl time.Duration) {
 	x.amount = facts.Never
-	if m := amountPattern.FindStringSubmatch(x.What); m != nil {
-		if m[2] != "" {
-			m[1] += "ttl"
-		}
-		if span, err := nemesis.ParseSpan(m[1]); err == nil {
-			x.amount = int64(span.Of(ttl))
-		}
-		if x.amount != facts.Never && strings.HasSuffix(x.What, " back") {
+	if ttls, fixed, ok := x.Size(); ok {
+		x.amount = int64(nemesis.Span{TTLs: ttls, Fixed: fixed}.Of(ttl))
+		if strings.HasSuffix(x.What, " back") {
 			x.amount = -x.amount
 		}
 	}
-	if m := ratePattern.FindStringSubmatch(x.What); m != nil {
-		x.rate, _ = strconv.ParseFloat(m[1], 64) // 0 stands for an unknown rate
-	}
+	x.rate, _ = x.Rate() // 0 stands for an unknown rate
 }
 
 func (x *Fault) is(kinds ...string) bool { return slices.Contains(kinds, x.Fault.Fault) }
@@ -137,17 +121,13 @@ func (t *Trace) endOfEffect(x *Fault) int64 {
 // struckBy returns a time by which a fault on the nth matching command had hit it. The trace may lack some
 // commands, so the fault may have come sooner.
 func (t *Trace) struckBy(x *Fault) int64 {
-	m := commandPattern.FindStringSubmatch(x.What)
-	if m == nil || len(x.On) != 1 {
+	struck, ok := x.Struck()
+	if !ok {
 		return t.End
 	}
-	client, node, _ := strings.Cut(x.On[0], "->")
-	if x.is(loseReply) {
-		client, node = node, client
-	}
-	want := strings.TrimSuffix(strings.ToUpper(m[1]), "SHA")
-	remaining, _ := strconv.Atoi(m[2]) // the pattern has only digits
-	commands := t.commands[link{client, node}]
+	want := strings.TrimSuffix(strings.ToUpper(struck.Name), "SHA")
+	remaining := struck.Nth
+	commands := t.commands[link{struck.Client, struck.Node}]
 	key := "" // a script has an event for each of its keys, so only one key counts
 	for _, i := range commands[sort.SearchInts(commands, x.StartIndex):] {
 		s := t.History.Events[i].Server
@@ -164,7 +144,7 @@ func (t *Trace) struckBy(x *Fault) int64 {
 
 // faultDuring returns the first fault that satisfies match and could be felt in [from, to], or nil.
 func (t *Trace) faultDuring(from, to int64, match func(*Fault) bool) *Fault {
-	for _, x := range t.faults.during(from, to) {
+	for _, x := range t.faults.During(from, to) {
 		if match(x) {
 			return x
 		}

@@ -63,7 +63,7 @@ func (t *Trace) lossesBetween(w window) Evidence {
 		}
 	}
 	var suspect *Fault
-	for _, x := range t.faults.during(w.from, w.to) {
+	for _, x := range t.faults.During(w.from, w.to) {
 		switch isPossible, isCertain := t.destroys(x, w); {
 		case isCertain:
 			e.Acts = append(e.Acts, Act{Nodes: x.On, ByClock: x.is(clock), What: fmt.Sprintf("%s ended %s", x, w.what)})

@@ -222,7 +222,7 @@ func (t *Trace) unreportedLoss(x *stay, before int) absence {
 // reading of the clock from just before the step.
 func (t *Trace) stepAt(expiry *facts.Touch) (gain int64) {
 	from, to := expiry.T-t.Slack(), expiry.T+t.Slack()
-	for _, x := range t.faults.during(from, to) {
+	for _, x := range t.faults.During(from, to) {
 		if x.is(clock) && x.affects(expiry.Node) && x.gain(from, to) != facts.Never {
 			gain += x.gain(from, to)
 		}

@@ -21,7 +21,7 @@ type Trace struct {
 	*facts.Facts
 	ttl    int64
 	tokens tokenIndex
-	faults intervals[*Fault]
+	faults facts.TimeIndex[*Fault]
 	// commands has the event indices of each client's commands on each node.
 	commands map[link][]int
 	// losses has the event indices at which a node reported a lost key, and promotions those of a promoted node's keys.
@@ -33,7 +33,7 @@ type Trace struct {
 	nodes []string
 	// byClient has each client's acquisitions in the order of their invokes.
 	byClient map[string][]*facts.Acquisition
-	holds    intervals[*facts.Acquisition]
+	holds    facts.TimeIndex[*facts.Acquisition]
 	// hasRenewal is true if the trace shows any hold being renewed.
 	hasRenewal bool
 }
@@ -51,15 +51,17 @@ func New(f *facts.Facts) *Trace {
 			t.addServerEvent(i, s)
 		}
 	}
-	var holds []interval[*facts.Acquisition]
+	var holds []*facts.Acquisition
 	for _, a := range f.Acquisitions {
 		t.byClient[a.Client] = append(t.byClient[a.Client], a)
 		if a.Held() {
-			holds = append(holds, interval[*facts.Acquisition]{from: a.Done, to: a.BeliefEnd, item: a})
+			holds = append(holds, a)
 			t.hasRenewal = t.hasRenewal || len(a.Renewals) > 0
 		}
 	}
-	t.holds = newIntervals(holds)
+	t.holds = facts.NewTimeIndex(holds, func(a *facts.Acquisition) facts.Interval {
+		return facts.Interval{From: a.Done, To: a.BeliefEnd}
+	})
 	t.faults = t.indexFaults()
 	t.tokens = t.indexTokens()
 	t.counters = t.indexCounters()
@@ -148,14 +150,11 @@ func (t *Trace) Span(v *checker.Found) (first, last int64) {
 
 // HoldsAt returns the acquisitions whose holders had been granted the lock and still believed in it at a time.
 func (t *Trace) HoldsAt(at int64) []*facts.Acquisition {
-	return slices.DeleteFunc(t.holds.during(at, at), func(a *facts.Acquisition) bool { return a.BeliefEnd == at })
+	return slices.DeleteFunc(t.holds.During(at, at), func(a *facts.Acquisition) bool { return a.BeliefEnd == at })
 }
 
 // NextHold returns the first acquisition that was granted after a time, or nil.
 func (t *Trace) NextHold(after int64) *facts.Acquisition {
-	all := t.holds.all
-	if n := sort.Search(len(all), func(i int) bool { return all[i].from > after }); n < len(all) {
-		return all[n].item
-	}
-	return nil
+	next, _ := t.holds.Next(after)
+	return next
 }
