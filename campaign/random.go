@@ -68,11 +68,10 @@ type generator struct {
 	rng            *rand.Rand
 	topology       cluster.Topology
 	clients, nodes int
-	// free lists the clients that no fault has stopped yet. Each is paused or crashed at most
-	// once, since stopping a stopped client would fail the run.
+	// free lists the clients that no fault has stopped yet. Each is paused or crashed at most once.
 	free []int
-	// downed and skewed limit a scenario to one killed or stalled node and one clock fault, for
-	// the same reason and to keep the bound described at [generator.rate].
+	// downed and skewed limit a scenario to one killed or stalled node and one clock fault. The
+	// latter keeps the bound described at [generator.rate].
 	downed, skewed bool
 }
 

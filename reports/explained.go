@@ -55,25 +55,7 @@ func (x Explained) Names() string {
 
 // Explain describes the causes that a run's scenario does not expect, most severe first.
 func Explain(r Run) []Explained {
-	return slices.DeleteFunc(explainAll(r), func(x Explained) bool { return x.Expected })
-}
-
-// explainAll describes all causes of a run, most severe first. Among equals, unexpected ones come first.
-func explainAll(r Run) []Explained {
-	var all []Explained
-	for _, c := range Causes(r) {
-		all = append(all, explain(r, c, false))
-	}
-	expected := slices.DeleteFunc(Violated(r.Checks), func(c checker.Result) bool { return !Met(c, r.Expected) })
-	for _, c := range Causes(Run{Checks: expected}) {
-		all = append(all, explain(r, c, true))
-	}
-	rank := func(x Explained) checks.Severity { return cmp.Or(x.Severity, checks.Bug) }
-	slices.SortStableFunc(all, func(a, b Explained) int { return rank(a).Compare(rank(b)) })
-	for i := range all {
-		all[i].Minor = all[i].Severity == checks.Limit && all[0].Severity != checks.Limit
-	}
-	return all
+	return slices.DeleteFunc(explainIncidents(r), func(x Explained) bool { return x.Expected })
 }
 
 func explain(r Run, c Cause, expected bool) Explained {

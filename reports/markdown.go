@@ -51,7 +51,7 @@ func standingMark(r Run) string {
 
 // firstSentence describes the most severe cause of a run, or else why it is not as expected.
 func firstSentence(r Run) string {
-	for _, x := range explainAll(r) {
+	for _, x := range explainIncidents(r) {
 		return x.Label() + ": " + x.Title + ". " + x.Sentence
 	}
 	for _, g := range mismatchReasons(r) {

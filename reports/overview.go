@@ -54,7 +54,7 @@ func (p *page) results(runs []Run) {
 // worstSeverity returns the highest severity in the runs, or "" if nothing was violated.
 func worstSeverity(runs ...Run) (worst checks.Severity) {
 	for _, r := range runs {
-		if causes := explainAll(r); len(causes) > 0 && causes[0].Severity.AtLeast(worst) {
+		if causes := explainIncidents(r); len(causes) > 0 && causes[0].Severity.AtLeast(worst) {
 			worst = causes[0].Severity
 		}
 	}

@@ -83,8 +83,8 @@ func Tell(r Run, most int) Story {
 	return s
 }
 
-// explainIncidents describes each cause of a run by one incident. If that incident did no harm but another did, the
-// sentence about the harm states so.
+// explainIncidents describes each cause of a run by one incident, most severe first. Among equals, unexpected ones
+// come first. If the incident did no harm but another did, the sentence about the harm states so.
 func explainIncidents(r Run) []Explained {
 	var all []Explained
 	for _, shown := range incident.All(r) {
