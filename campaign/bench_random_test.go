@@ -20,7 +20,7 @@ func BenchmarkRandomFaults(b *testing.B) {
 			job := store.Job{Scenario: "random-faults", Lock: lock, World: "sim", Seed: 1, TimeLimit: length}
 			measure := func(what string, once func(*testing.B, *history.History)) {
 				b.Run(fmt.Sprintf("%s/%s/%gm", what, lock, length.Minutes()), func(b *testing.B) {
-					h := playRandom(b, job)
+					h := runRandom(b, job)
 					b.ReportAllocs()
 					for b.Loop() {
 						once(b, h)
@@ -28,13 +28,13 @@ func BenchmarkRandomFaults(b *testing.B) {
 					b.ReportMetric(b.Elapsed().Seconds()/float64(b.N)/length.Hours(), "s/virtual-hour")
 				})
 			}
-			measure("run", func(b *testing.B, _ *history.History) { playRandom(b, job) })
+			measure("run", func(b *testing.B, _ *history.History) { runRandom(b, job) })
 			measure("checks", func(_ *testing.B, h *history.History) { checker.Judge(h) })
 		}
 	}
 }
 
-func playRandom(b *testing.B, job store.Job) *history.History {
+func runRandom(b *testing.B, job store.Job) *history.History {
 	run, h := Kit().Play(context.Background(), job, runs.Keep{})
 	if run.Error != "" || h == nil {
 		b.Fatalf("the run has failed: %s", run.Error)

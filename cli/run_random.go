@@ -164,7 +164,7 @@ func runRandom(cmd *cobra.Command, io streams, sel selection, f *randomFlags, na
 	}
 	defer context.AfterFunc(ctx, func() { fmt.Fprintln(io.err, interruptedRuns) })()
 	g.Runner.Keep = runs.Keep{Root: sel.out, Pages: sel.pagesFor(1)}
-	result := playGate(ctx, io, g, jobs, id, sel.quiet)
+	result := runWithProgress(ctx, io, g, jobs, id, sel.quiet)
 	if f.document != "" {
 		err = intoFile("--output", f.document, result.JSON)
 	}

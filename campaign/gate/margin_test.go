@@ -43,7 +43,7 @@ func basicLock() impl.Spec {
 	return all[slices.IndexFunc(all, func(s impl.Spec) bool { return s.Name == "basic" })]
 }
 
-func playMargin(t *testing.T, lock impl.Spec, suite string, adapt ...func(*Gate)) *reports.Gate {
+func runMargin(t *testing.T, lock impl.Spec, suite string, adapt ...func(*Gate)) *reports.Gate {
 	t.Helper()
 	g, err := marginGate(t, lock, teamBounds, suite)
 	if err != nil {
@@ -62,7 +62,7 @@ func playMargin(t *testing.T, lock impl.Spec, suite string, adapt ...func(*Gate)
 const marginSuite = "runs: [{locks: mine, within: team.yaml, margin: 20%}]\n"
 
 func TestARegressionUsesUpTheMargin(t *testing.T) {
-	passed := playMargin(t, basicLock(), marginSuite)
+	passed := runMargin(t, basicLock(), marginSuite)
 	if c := passed.Cases[0]; passed.ExitCode != judge.ExitExpected || c.Margin.Bisection != nil || len(c.Omitted) == 0 {
 		t.Fatalf("the unchanged lock: exit code %d, %+v", passed.ExitCode, c.Margin)
 	}
@@ -76,9 +76,9 @@ func TestARegressionUsesUpTheMargin(t *testing.T) {
 		result *reports.Gate
 		left   float64
 	}{
-		"a shorter TTL":                  {playMargin(t, basicLock(), "ttl: 9800ms\n"+marginSuite), 8},
-		"a TTL that is too short":        {playMargin(t, basicLock(), "ttl: 8s\n"+marginSuite), -12},
-		"a lock that shortens its lease": {playMargin(t, shortened, marginSuite), 11},
+		"a shorter TTL":                  {runMargin(t, basicLock(), "ttl: 9800ms\n"+marginSuite), 8},
+		"a TTL that is too short":        {runMargin(t, basicLock(), "ttl: 8s\n"+marginSuite), -12},
+		"a lock that shortens its lease": {runMargin(t, shortened, marginSuite), 11},
 	} {
 		var kinds []string
 		for _, f := range c.result.Findings {
@@ -138,7 +138,7 @@ func TestMergedShardsReportMarginsInEveryFormat(t *testing.T) {
 `
 	var shards []*reports.Gate
 	for i := range 2 {
-		shard := playMargin(t, basicLock(), suite, func(g *Gate) { g.Shard = Shard{I: i + 1, Of: 2} })
+		shard := runMargin(t, basicLock(), suite, func(g *Gate) { g.Shard = Shard{I: i + 1, Of: 2} })
 		read, err := reports.ReadGate(strings.NewReader(formsOf(t, shard)["json"]))
 		if err != nil {
 			t.Fatal(err)
@@ -166,7 +166,7 @@ func TestMergedShardsReportMarginsInEveryFormat(t *testing.T) {
 
 func TestNoBaselineAcceptsAMargin(t *testing.T) {
 	suite := "ttl: 10s\n" + marginSuite
-	failed := playMargin(t, basicLock(), suite)
+	failed := runMargin(t, basicLock(), suite)
 	if updated := new(Baseline).Updated(failed); len(failed.Findings) == 0 || len(updated.Findings) > 0 {
 		t.Errorf("of %d findings, the baseline got %v", len(failed.Findings), updated.Findings)
 	}
@@ -176,7 +176,7 @@ func TestNoBaselineAcceptsAMargin(t *testing.T) {
 		t.Errorf("with its findings in the baseline, the gate exits with %d", failed.ExitCode)
 	}
 	// The way to accept less is a smaller margin.
-	lowered := playMargin(t, basicLock(), strings.Replace(suite, "20%", "10%", 1))
+	lowered := runMargin(t, basicLock(), strings.Replace(suite, "20%", "10%", 1))
 	if lowered.ExitCode != judge.ExitExpected {
 		t.Errorf("with a margin of 10%%, the gate exits with %d", lowered.ExitCode)
 	}
@@ -186,8 +186,8 @@ func TestAMarginWithoutAVerdictIsUnknown(t *testing.T) {
 	broken := basicLock()
 	broken.New = func(impl.Env) (impl.Lock, error) { return nil, errors.New("no configuration") }
 	for reason, result := range map[string]*reports.Gate{
-		"no configuration": playMargin(t, broken, marginSuite),
-		"budget":           playMargin(t, basicLock(), marginSuite, func(g *Gate) { g.Budget = time.Nanosecond }),
+		"no configuration": runMargin(t, broken, marginSuite),
+		"budget":           runMargin(t, basicLock(), marginSuite, func(g *Gate) { g.Budget = time.Nanosecond }),
 	} {
 		if result.ExitCode != judge.ExitUnknown || !strings.Contains(result.NotTested[0].Reason, reason) {
 			t.Errorf("%s: exit code %d, not tested: %+v", reason, result.ExitCode, result.NotTested)

@@ -25,12 +25,12 @@ function breathe() {
 // number that its answers carry.
 let newest;
 onmessage = async ({ data }) => {
-  const id = newest = data.id, tell = (answer) => postMessage({ id, answer });
+  const id = newest = data.id, send = (answer) => postMessage({ id, answer });
   try {
     await ready;
     const stream = { risk: holdfastRisk, bounds: holdfastBounds }[data.topic];
-    if (!stream) tell(await holdfastAnswer(data));
-    else if (id === newest) stream(data.request, tell, (goOn) => breathe().then(() => goOn(id === newest)));
+    if (!stream) send(await holdfastAnswer(data));
+    else if (id === newest) stream(data.request, send, (goOn) => breathe().then(() => goOn(id === newest)));
   } catch (problem) {
     postMessage({ id, error: String(problem.message || problem) });
   }

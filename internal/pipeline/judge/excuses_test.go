@@ -36,7 +36,7 @@ const (
 	tinyStep     = inHold + "clock: {node: n1, jump: 1ms}}"
 )
 
-func play(t *testing.T, lock, settings, faults string) (judge.Run, *history.History) {
+func simulate(t *testing.T, lock, settings, faults string) (judge.Run, *history.History) {
 	t.Helper()
 	text := "name: case\nabout: A case.\nclients: 2\n" + settings + "nemesis: [" + faults + "]\n"
 	kit := runs.Kit{Find: catalogue.Find, Settle: demonstrate.Settle}
@@ -96,7 +96,7 @@ func TestCauseOfAnOverlap(t *testing.T) {
 			inHold + "cut: {from: [c2], to: [n1], mode: reset}, for: 0.5ttl}", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			run, _ := play(t, c.lock, c.settings, c.faults)
+			run, _ := simulate(t, c.lock, c.settings, c.faults)
 			v := firstOf(t, run.Checks, checks.Exclusion)
 			if v.Exemption != c.exemption || (v.Severity == checks.Bug) != (c.exemption == "") {
 				t.Errorf("%s by %q, want %q: %s", v.Severity, v.Exemption, c.exemption, v.Summary)
@@ -127,7 +127,7 @@ func TestCauseWithoutATrace(t *testing.T) {
 			refused + inHold + "kill: {node: n1, restart: keep}, for: 0.01ttl}", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, h := play(t, c.lock, c.settings, c.faults)
+			_, h := simulate(t, c.lock, c.settings, c.faults)
 			run := judge.Finish(judge.Conclude(judge.Check(judge.Run{}, checker.Untraced(h), judge.Setup{})))
 			if v := firstOf(t, run.Checks, checks.Exclusion); v.Exemption != c.exemption {
 				t.Errorf("%s by %q, want %q: %s %q", v.Severity, v.Exemption, c.exemption, v.Summary, v.Because)
@@ -151,7 +151,7 @@ func TestCauseOfAnOrphan(t *testing.T) {
 		{"a tiny step", "release-of-another-key", tinyStep, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			run, _ := play(t, c.lock, "workload: {hold: 0.1ttl, call-timeout: 0.05ttl}\nlength: 1ttl\n", c.faults)
+			run, _ := simulate(t, c.lock, "workload: {hold: 0.1ttl, call-timeout: 0.05ttl}\nlength: 1ttl\n", c.faults)
 			if v := firstOf(t, run.Checks, checks.Orphans); v.Exemption != c.exemption {
 				t.Errorf("%s by %q, want %q: %s %q", v.Severity, v.Exemption, c.exemption, v.Summary, v.Because)
 			}

@@ -39,8 +39,8 @@ func Designs(ttl time.Duration) map[string]Design {
 
 	nodeTimeout := min(ttl/20, 50*time.Millisecond)
 	redlock := Design{IsQuorum: true, Timeout: nodeTimeout, ReusesValueAfter: nodeTimeout}
-	telling := redlock
-	telling.Validity = ttl - ttl/10
+	withDeadline := redlock
+	withDeadline.Validity = ttl - ttl/10
 
 	redsyncSingle := Design{
 		Timeout: readTimeout, Validity: ttl - ttl/100, ReusesValueAfter: readTimeout + redsyncRetryDelay,
@@ -50,7 +50,7 @@ func Designs(ttl time.Duration) map[string]Design {
 
 	return map[string]Design{
 		"basic": basic, "basic+fence": fenced(basic), "watchdog": watchdog,
-		"redlock": redlock, "redlock+fence": fenced(redlock), "redlock-telling": telling,
+		"redlock": redlock, "redlock+fence": fenced(redlock), "redlock-telling": withDeadline,
 		"redislock": {Timeout: readTimeout}, "redsync": redsync, "redsync-single": redsyncSingle,
 	}
 }

@@ -20,8 +20,8 @@ func storeJobs(jobs []gate.Job) (plain []store.Job) {
 	return plain
 }
 
-// playGate runs the jobs with a progress display. Runs with random faults resume after an interrupted command.
-func playGate(
+// runWithProgress runs the jobs with a progress display. Runs with random faults resume after an interrupted command.
+func runWithProgress(
 	ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, quiet bool,
 ) *reports.Gate {
 	scenarioJobs := storeJobs(slices.DeleteFunc(gate.ByRounds(jobs), func(j gate.Job) bool { return j.Search }))
