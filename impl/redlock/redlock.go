@@ -25,7 +25,8 @@
 //     3 from its nodes and uses 6 (redlock-fence).
 //   - The identifier belongs to the lock object, so one thread's failed acquire releases the
 //     votes of another thread that shares the object (calm, with threads that share one
-//     object).
+//     object). For the same reason, a release that arrives late deletes the votes of that
+//     object's next hold (random-faults).
 //   - Release always reports success (slow-work).
 package redlock
 
