@@ -34,6 +34,10 @@ func (t *Trace) indexCounters() (index counterIndex) {
 		}
 		value, _ := strconv.ParseInt(s.Value, 10, 64) // an absent counter is 0
 		index.isTraced = true
+		if value == before.value && isKnown && facts.IsError(s.Reply) {
+			// A refused command has read nothing. While a cluster is down, the trace repeats the value from before.
+			continue
+		}
 		fellBack := value < before.value && (s.Cmd == history.Lostkeys || t.wasReset(s.Node, before.at, e.T))
 		isDrawn := s.Client != "" && value > before.value
 		if fellBack || t.OneCounts() && isDrawn && t.drawnElsewhere(highest, p, value) {
