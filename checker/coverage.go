@@ -53,7 +53,8 @@ func coverage(f evidence) Result {
 	if want.FaultOverlapsOp && !f.faultHit() {
 		miss("no fault was active during a client's call or hold")
 	}
-	if what, took, late := f.lateDataLoss(); want.FaultOverlapsOp && late {
+	isRandom := f.History.Header.Random != "" // some of its many faults always come too late, or are impossible
+	if what, took, late := f.lateDataLoss(); want.FaultOverlapsOp && late && !isRandom {
 		miss("the %s took %s, and the hold that it was meant to interrupt ended first: use a longer TTL", what, f.At(took))
 	}
 	if want.Outlived && !slices.ContainsFunc(f.Acquisitions, f.outlived) {
@@ -65,7 +66,7 @@ func coverage(f evidence) Result {
 	if h := &f.History.Header; want.Redirects && (h.Moved == 0 || h.Asked == 0) {
 		miss("clients were redirected %d times by MOVED and %d times by ASK, want both", h.Moved, h.Asked)
 	}
-	if f.History.Header.Random != "" { // some of its many faults always come too late, or are impossible
+	if isRandom {
 		unmet = append(f.randomCoverage(r.Figures), unmet...)
 	} else if n := len(f.Never) + len(f.Skipped); n > 0 {
 		r.Figures[FigureUnstruck] = float64(n)

@@ -43,6 +43,14 @@ func TestCoverageOfRandomFaults(t *testing.T) {
 	})
 }
 
+func TestSlowRestartSpoilsOnlyAWrittenScenario(t *testing.T) {
+	random := with(restartBetween(2, 4), func(h *history.Header) { h.Random = "kill" })
+	try(t, checks.Coverage, []trial{
+		{name: "the only fault", want: Unknown, history: restartBetween(2, 4)},
+		{name: "one of many random faults", want: Pass, history: random},
+	})
+}
+
 func TestFaultsThatMetAHold(t *testing.T) {
 	h := randomRun("partition,failover,pause,kill", 19,
 		injected(1, "pause", 11, 12, "c1"),
