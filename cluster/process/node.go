@@ -250,6 +250,7 @@ func (w *World) Kill(ctx context.Context, name string) error {
 		if n.server == nil {
 			return errDown
 		}
+		w.flushTrace(ctx, n)
 		return n.kill(ctx)
 	})
 }
