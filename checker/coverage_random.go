@@ -36,18 +36,24 @@ func (f evidence) randomCoverage(figures map[string]float64) (unmet []string) {
 			"use fewer families in --nemesis, or a longer --nemesis-interval", leastHeldPercent))
 	}
 
-	switch injected := f.countFaults(figures); {
+	if !h.Coverage.Contention && !f.contended() { // the caller checks a scenario that demands it
+		unmet = append(unmet, "no client asked for the lock while another held it")
+	}
+
+	switch injected, metHold := f.countFaults(figures); {
 	case h.Random == history.NoFamily:
 		unmet = append(unmet, fmt.Sprintf("none of the selected faults is possible on the topology %s here: "+
 			"change --nemesis or --topology", h.Topology))
 	case injected == 0:
 		unmet = append(unmet, "no fault was injected: use a longer --time-limit, or a shorter --nemesis-interval")
+	case metHold == 0:
+		unmet = append(unmet, "no fault met a hold: use a longer --time-limit, or a shorter --nemesis-interval")
 	}
 	return unmet
 }
 
-// countFaults adds the figures of each family that was drawn, and returns the number of injected faults.
-func (f evidence) countFaults(figures map[string]float64) (injected int) {
+// countFaults adds the figures of each family that was drawn, and returns their sums.
+func (f evidence) countFaults(figures map[string]float64) (injected, metHold int) {
 	for name := range strings.SplitSeq(f.History.Header.Random, ",") {
 		if name != history.NoFamily {
 			figures[family.Family(name).FigureInjected()] = 0
@@ -62,6 +68,7 @@ func (f evidence) countFaults(figures map[string]float64) (injected int) {
 		of := family.Of(fault.Fault)
 		figures[of.FigureInjected()]++
 		if holds.metBy(fault) {
+			metHold++
 			figures[of.FigureMetHold()]++
 		}
 	}
@@ -70,7 +77,7 @@ func (f evidence) countFaults(figures map[string]float64) (injected int) {
 			figures[family.Of(n.Fault).FigureSkipped()]++
 		}
 	}
-	return injected
+	return injected, metHold
 }
 
 // holdIndex finds the holds around a time.

@@ -2,16 +2,19 @@ package checker
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
 )
 
-// randomRun returns a run of 100 s with a random nemesis, in which c1 holds the lock from 10 s until released.
+// randomRun returns a run of 100 s with a random nemesis, in which c1 holds the lock from 10 s until released,
+// and c2 is refused meanwhile.
 func randomRun(families string, released float64, faults ...[]history.Event) *history.History {
 	events := join(grant(10, "c1", 1),
 		invoke(released, "c1", history.Release, 1), ok(released, "c1", history.Release, 1))
+	events = append(events, invoke(12, "c2", history.Acquire, 2), fail(13, "c2", history.Acquire, 2))
 	recorder := history.NewRecorder(nil)
 	for _, part := range append(faults, events, []history.Event{final(100)}) {
 		for _, e := range part {
@@ -34,7 +37,13 @@ func notInjected(kind, phase string) []history.Event {
 
 func TestCoverageOfRandomFaults(t *testing.T) {
 	pause := injected(1, "pause", 11, 12, "c1")
+	alone := randomRun("pause", 19, pause)
+	isRival := func(e history.Event) bool { return e.Op != nil && e.Op.Client == "c2" }
+	alone.Events = slices.DeleteFunc(alone.Events, isRival)
+	ofBystander := injected(1, "pause", 11, 12, "c3")
 	try(t, checks.Coverage, []trial{
+		{name: "nobody else asks", want: Unknown, history: alone},
+		{name: "no fault meets a hold", want: Unknown, history: randomRun("pause", 19, ofBystander)},
 		{name: "held for 9 % of the time", want: Pass, history: randomRun("pause", 19, pause)},
 		{name: "hardly ever held", want: Unknown, history: randomRun("pause", 14, pause)},
 		{name: "no fault in time", want: Unknown, history: randomRun("pause", 19)},

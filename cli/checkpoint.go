@@ -62,6 +62,10 @@ func resume(keep runs.Keep, jobs []store.Job) (*checkpoint, error) {
 		return nil, err
 	}
 	u.release, err = store.Claim(u.dir)
+	if errors.Is(err, store.ErrClaimed) && isLong {
+		return nil, fmt.Errorf("the same command is already running in %s\n"+
+			"Try: wait for it, or choose another --out", keep.Root)
+	}
 	if errors.Is(err, store.ErrClaimed) { // the same command is still running
 		return nil, nil //nolint:nilnil // as above
 	}

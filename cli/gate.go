@@ -360,7 +360,9 @@ func executeGate(ctx context.Context, io streams, f *gateFlags, g gate.Gate, job
 		adapters[infile.BaseName(j.Lock)] = infile.IsYAML(j.Lock)
 	}
 	g.Runner.Keep = runs.Keep{Root: f.out, Pages: runs.PagesFailed}
-	result := runWithProgress(ctx, io, g, jobs, id, f.quiet)
+	saved, err := resumeRandom(io, f.out, jobs)
+	warnOfCheckpoint(io, err)
+	result := runWithProgress(ctx, io, g, jobs, id, saved, f.quiet)
 	if paths := importPaths(); paths != "" || f.runner.used() {
 		for i := range result.Cases {
 			c := &result.Cases[i]

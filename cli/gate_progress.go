@@ -20,20 +20,23 @@ func storeJobs(jobs []gate.Job) (plain []store.Job) {
 	return plain
 }
 
-// runWithProgress runs the jobs with a progress display. Runs with random faults resume after an interrupted command.
+// resumeRandom opens the checkpoint of the jobs that have random faults.
+func resumeRandom(io streams, root string, jobs []gate.Job) (*checkpoint, error) {
+	random := storeJobs(slices.DeleteFunc(slices.Clone(jobs), func(j gate.Job) bool { return !isRandomJob(j.Job) }))
+	saved, err := resume(runs.Keep{Root: root}, random)
+	saved.announce(io, random)
+	return saved, err
+}
+
+// runWithProgress runs the jobs that a checkpoint lacks with a progress display, and closes the checkpoint.
 func runWithProgress(
-	ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, quiet bool,
+	ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, saved *checkpoint, quiet bool,
 ) *reports.Gate {
 	scenarioJobs := storeJobs(slices.DeleteFunc(gate.ByRounds(jobs), func(j gate.Job) bool { return j.Search }))
-	random := slices.DeleteFunc(slices.Clone(scenarioJobs), func(j store.Job) bool { return !isRandomJob(j) })
-	saved, err := resume(runs.Keep{Root: g.Runner.Root}, random)
-	warnOfCheckpoint(io, err)
-	saved.announce(io, random)
-
 	bar := newProgress(io.err, saved.remaining(scenarioJobs), quiet)
 	bar.addEstimate(estimateSearches(g, jobs))
 	bar.label("finding", "findings")
-	g.Searched, g.Shrinking, g.Shrunk = bar.progress.step, bar.beginShrinking, bar.progress.step
+	g.Searched, g.Shrinking = bar.progress.step, bar.showShrinking
 	announced := 0
 	if !quiet {
 		g.Found = func(d judge.Defect) {
@@ -59,6 +62,16 @@ func runWithProgress(
 	}
 	warnOfCheckpoint(io, saved.end(ctx.Err() == nil))
 	return result
+}
+
+// showShrinking replaces the count of runs while causes are shrunk, whose cost varies too much for an estimate.
+func (p *progress) showShrinking(done, causes int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stage = ""
+	if done < causes {
+		p.stage = fmt.Sprintf("shrinking the causes: %d of %d are done", done, causes)
+	}
 }
 
 // warnOfCheckpoint prints an error of a checkpoint. It changes no verdict, but the command cannot be resumed.

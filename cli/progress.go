@@ -16,7 +16,6 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
-	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -44,7 +43,9 @@ type progress struct {
 	done       int
 	found      int
 	currentRun func() string // describes the current run; may be nil
-	shown      bool
+	// stage, if set, is displayed in place of the runs.
+	stage string
+	shown bool
 	// from and until are offsets from began. They are set if the work is limited by a time
 	// budget instead of a number of runs.
 	from, until time.Duration
@@ -192,6 +193,8 @@ func (p *progress) columns() int {
 func (p *progress) line(spent time.Duration, bar int) string {
 	var parts []string
 	switch {
+	case p.stage != "":
+		return p.stage + ", " + spent.Round(time.Second).String()
 	case p.total == 0 || p.total > 1 && p.done == 0 && p.what != "":
 		parts = append(parts, p.what, spent.Round(time.Second).String())
 		if p.done > 0 {
@@ -379,16 +382,6 @@ func (p *runProgress) current() string {
 	}
 	j := p.jobs[p.first]
 	return reports.Printable(fmt.Sprintf("%s / %s on %s", j.Scenario, infile.BaseName(j.Lock), j.World))
-}
-
-// beginShrinking counts each cause that is about to be shrunk as one more run.
-func (p *runProgress) beginShrinking(causes int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.total += causes
-	if causes > 0 {
-		p.currentRun = func() string { return "shrinking " + text.Count(causes, "cause") }
-	}
 }
 
 // label sets the singular and plural name of what is counted as found.

@@ -164,23 +164,30 @@ func runRandom(cmd *cobra.Command, io streams, sel selection, f *randomFlags, na
 	}
 	defer context.AfterFunc(ctx, func() { fmt.Fprintln(io.err, interruptedRuns) })()
 	g.Runner.Keep = runs.Keep{Root: sel.out, Pages: sel.pagesFor(1)}
-	result := runWithProgress(ctx, io, g, jobs, id, sel.quiet)
+	saved, err := resumeRandom(io, sel.out, jobs)
+	if err != nil {
+		return err
+	}
+	result := runWithProgress(ctx, io, g, jobs, id, saved, sel.quiet)
 	if f.document != "" {
 		err = intoFile("--output", f.document, result.JSON)
 	}
 	summary := soak.Summarize((*judge.Report)(result))
-	index, unwritten := writeIndex(g.Runner.Keep, jobs[0], summary)
+	index, unwritten := writeIndex(g.Runner.Keep, jobs[0], g.Shard, summary)
 	unprinted := printRandom(io.out, sel, result, summary, index)
 	return finalError(io, errors.Join(err, unwritten, unprinted), result.ExitCode)
 }
 
 // writeIndex writes the page of the whole result above the directories of its locks, and returns its path or "".
-func writeIndex(keep runs.Keep, first gate.Job, summary *soak.Report) (string, error) {
+func writeIndex(keep runs.Keep, first gate.Job, shard gate.Shard, summary *soak.Report) (string, error) {
 	if keep.Root == "" || keep.Pages == runs.PagesNever {
 		return "", nil
 	}
 	dir := filepath.Dir(filepath.Dir(first.Dir(keep.Root)))
 	path := filepath.Join(dir, "index.html")
+	if shard.Of > 1 {
+		path = filepath.Join(dir, fmt.Sprintf("shard-%d-of-%d.html", shard.I, shard.Of))
+	}
 	err := writableIn("--out", path)
 	if err == nil {
 		err = intoFile("--out", path, func(w io.Writer) error { return page.WriteLongRun(w, summary, dir) })

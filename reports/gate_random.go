@@ -25,6 +25,10 @@ func (p *page) randomResult(g *Gate, r *soak.Report) {
 		p.add("")
 	}
 	p.gateFooter(g)
+	if g.ExitCode == ExitExpected {
+		p.add("", "Random faults miss the bugs that need a fault at one step of a lock. To search for those:")
+		p.add("  " + AsCalled("holdfast gate --suite auto --lock LOCK"))
+	}
 }
 
 // randomCounts returns, for example, "1 bug, 4 design limits". A cause that several locks share counts once.

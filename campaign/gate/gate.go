@@ -51,10 +51,8 @@ type Gate struct {
 	Mode judge.Mode
 	// Completed, if set, returns the result of a job that an interrupted command has completed, or nil.
 	Completed func(Job) *reports.Run
-	// Shrinking, if set, gets the number of causes that random faults have shown, before they are shrunk.
-	// Shrunk, if set, is called after each, possibly concurrently.
-	Shrinking func(causes int)
-	Shrunk    func()
+	// Shrinking, if set, is called before the causes that random faults have shown are shrunk, and after each.
+	Shrinking func(done, causes int)
 
 	watcher *watcher
 
@@ -283,6 +281,8 @@ func (g Gate) search(ctx context.Context, j Job) []reports.Case {
 // whyNotRun returns why a job may no longer start, or "".
 func (g Gate) whyNotRun(ctx context.Context, j Job) string {
 	switch until := g.Runner.Until; {
+	case ctx.Err() != nil && g.Mode == judge.ModeRandom:
+		return "the command was interrupted"
 	case ctx.Err() != nil:
 		return "the gate was interrupted"
 	case g.watcher.cannotStart(j.Job):

@@ -26,13 +26,24 @@ type randomCause struct {
 // to the first case that shows it.
 func (g Gate) explainRandom(ctx context.Context, r *reports.Gate, jobs []Job, cases []reports.Case, keep runs.Keep) {
 	causes := g.causesToShrink(r, jobs, cases)
-	if g.Shrinking != nil {
-		g.Shrinking(len(causes))
+	var mu sync.Mutex
+	done := 0
+	advance := func(by int) {
+		mu.Lock()
+		defer mu.Unlock()
+		done += by
+		if g.Shrinking != nil {
+			g.Shrinking(done, len(causes))
+		}
 	}
+	advance(0)
 	shrunk := make([]judge.Shrunk, len(causes))
 	var tasks []func()
 	for i, cause := range causes {
-		tasks = append(tasks, func() { shrunk[i] = g.shrink(ctx, cause, jobs, cases, keep.Root) })
+		tasks = append(tasks, func() {
+			shrunk[i] = g.shrink(ctx, cause, jobs, cases, keep.Root)
+			advance(1)
+		})
 	}
 	inParallel(tasks)
 	for i, cause := range causes {
@@ -42,7 +53,10 @@ func (g Gate) explainRandom(ctx context.Context, r *reports.Gate, jobs []Job, ca
 
 	tasks = nil
 	for _, c := range cases {
-		if keep.Root != "" && c.Run != nil && c.Run.History != "" && keep.Pages.Want(*c.Run) {
+		if keep.Root == "" || c.Run == nil || c.Run.History == "" {
+			continue
+		}
+		if keep.Pages.Want(*c.Run) || keep.Pages == runs.PagesFailed && len(c.Shrunk) > 0 {
 			tasks = append(tasks, func() { writePage(c.Run) })
 		}
 	}
@@ -108,9 +122,6 @@ func (g Gate) causesToShrink(r *reports.Gate, jobs []Job, cases []reports.Case) 
 func (g Gate) shrink(
 	ctx context.Context, cause *randomCause, jobs []Job, cases []reports.Case, root string,
 ) judge.Shrunk {
-	if g.Shrunk != nil {
-		defer g.Shrunk()
-	}
 	var from []shrink.Source
 	for _, i := range cause.shownIn {
 		from = append(from, shrink.Source{Job: jobs[i].Job, Run: *cases[i].Run})

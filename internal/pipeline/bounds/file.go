@@ -177,7 +177,7 @@ func (b Bounds) check(fail func(path, format string, args ...any)) {
 		path, value := "/"+cmp.Or(paths[d], string(d)), *b.duration(d)
 		switch {
 		case d == Work && value == 0:
-			fail(path, "the work is missing: set work: to the longest time from the read to the write")
+			fail(path, "the work is missing or zero: set work: to the longest time from the read to the write")
 		case d == TTL && (value < MinTTL || value%time.Millisecond != 0):
 			fail(path, "a TTL of %v is out of range: use whole milliseconds, and at least %v", value, MinTTL)
 		case value < 0 || value > MaxDuration:

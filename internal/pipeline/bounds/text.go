@@ -83,6 +83,9 @@ func (r *Result) Text() string {
 	if r.Verdict == NoHarmFound {
 		fmt.Fprintln(&b, "This does not show that the lock's code is correct: the suite auto tests that.")
 	}
+	if r.Interrupted {
+		fmt.Fprintln(&b, "The search was interrupted, so limits and other locks may be missing.")
+	}
 	fmt.Fprintf(&b, "%s of %s in the simulator.\n", text.Count(r.Runs, "run"), r.Lock)
 	return b.String()
 }

@@ -41,7 +41,7 @@ func (t Tally) ExitCode() int {
 func TallyOf(runs []Run) Tally {
 	t := Tally{Unknown: len(runs) == 0}
 	for _, r := range runs {
-		switch standingForExitCode(r) {
+		switch Stand(r) {
 		case Surprise:
 			t.Violation = true
 		case Failed:

@@ -164,7 +164,11 @@ func (s Standing) String() string {
 //     violation was seen before the failure and is still a surprise.
 //   - A pass without the required coverage is undecided.
 //   - A run that is marked as not matching for a reason outside its checks is a surprise.
-func Stand(r Run) Standing {
+//   - A run with random faults is a surprise only if it shows a bug.
+func Stand(r Run) Standing { return strictStanding(withoutRandomLimits(r)) }
+
+// strictStanding is [Stand] for a suite, which has a threshold of its own.
+func strictStanding(r Run) Standing {
 	found := compare(r.Checks, r.Expected)
 	switch {
 	case !r.Matched && slices.ContainsFunc(found, func(m mismatch) bool { return m.unexpected }):

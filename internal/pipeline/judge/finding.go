@@ -75,7 +75,7 @@ func Accepts(baseline []Finding, f Finding) bool {
 // Findings returns the definite results of a run that its scenario does not expect. There are
 // none unless the run is a [Surprise].
 func Findings(r Run) []Finding {
-	if Stand(r) != Surprise {
+	if strictStanding(r) != Surprise {
 		return nil
 	}
 	var out []Finding

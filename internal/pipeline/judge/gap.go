@@ -141,8 +141,11 @@ func (r *Report) collectGaps() {
 	}
 	if r.Interrupted && r.Counts[CaseSkipped] == 0 { // skipped cases say so already
 		reason := "the gate was interrupted"
-		if r.Mode == ModeExplore {
+		switch r.Mode {
+		case ModeExplore:
 			reason = "the search was interrupted"
+		case ModeRandom:
+			reason = "the command was interrupted"
 		}
 		add(Gap{Reason: reason, State: New})
 	}

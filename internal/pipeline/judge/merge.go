@@ -52,6 +52,8 @@ func mergeable(a, b *Report) error {
 	switch {
 	case a.RunID != b.RunID:
 		return fmt.Errorf("%w: it is from %s, the first is from %s", ErrAnotherRun, RunName(b.RunID), RunName(a.RunID))
+	case a.Mode == ModeRandom && a.Suite.Fingerprint != b.Suite.Fingerprint:
+		return errors.New("it is from another suite or command: all shards need the same scenario and flags")
 	case a.Suite.Fingerprint != b.Suite.Fingerprint || a.Suite.Runs != b.Suite.Runs || a.Mode != b.Mode:
 		return errors.New("it is from another suite, another version of its scenarios, " +
 			"or a search with other options, such as --quick")

@@ -39,15 +39,16 @@ func (r *Report) Threshold(c *Case) checks.Severity {
 	return cmp.Or(r.FailOn, checks.Limit)
 }
 
-// standingForExitCode is like [Stand], but a run with random faults is a surprise only if it shows a bug.
-func standingForExitCode(r Run) Standing {
+// withoutRandomLimits returns a run without its violations if it had random faults and shows no bug. Such faults
+// exceed what any lock is designed for, so the others are to be expected.
+func withoutRandomLimits(r Run) Run {
 	coverage, _ := resultOf(r, checks.Coverage)
 	if _, isRandom := coverage.Figures[family.FigureHolds]; !isRandom || r.Severity == checks.Bug {
-		return Stand(r)
+		return r
 	}
 	isViolated := func(c checker.Result) bool { return c.Verdict == checker.Violation }
 	r.Checks = slices.DeleteFunc(slices.Clone(r.Checks), isViolated)
-	return Stand(Conclude(r))
+	return Conclude(r)
 }
 
 // tolerateRareGaps lets a check be inconclusive in fewer than half of the runs of a random nemesis. Among hundreds

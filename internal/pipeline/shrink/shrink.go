@@ -43,8 +43,10 @@ const (
 	incidentsPerRun = 3
 	// variations is how many restaged scenarios get other durations, if none has shown the cause as it was.
 	variations = 120
-	// maxRuns limits the runs for one cause.
+	// maxRuns limits the runs for one cause, and maxCost the sum of their [judge.Run.Cost]: a long run whose
+	// suspicions must be confirmed costs as much as a hundred short ones.
 	maxRuns = 400
+	maxCost = 500_000
 )
 
 // Cause shrinks the cause with the given key. It also returns the job that replays the result, whose Scenario is a
@@ -52,6 +54,9 @@ const (
 func Cause(ctx context.Context, runner runs.Runner, key string, from []Source) (judge.Shrunk, store.Job) {
 	first := from[0]
 	s := &shrinker{ctx: ctx, runner: runner, key: key, job: simulatorJob(first)}
+	if all := s.violationsIn(first.Run); len(all) > 0 {
+		s.kind = all[0].Kind
+	}
 	var recordings []*recording
 	for _, source := range from {
 		rec, err := load(ctx, runner.Kit, source)
@@ -95,16 +100,18 @@ type shrinker struct {
 	ctx    context.Context
 	runner runs.Runner
 	key    string
-	job    store.Job
+	// kind is that of the violation that represents the cause. A scenario must show it, not only a milder effect.
+	kind string
+	job  store.Job
 
-	runs int
-	best *candidate
+	runs, cost int
+	best       *candidate
 	// unsupported is why the simulator cannot run the lock, if so.
 	unsupported string
 }
 
 func (s *shrinker) mustStop() bool {
-	return s.ctx.Err() != nil || s.runs >= maxRuns || s.unsupported != ""
+	return s.ctx.Err() != nil || s.runs >= maxRuns || s.cost >= maxCost || s.unsupported != ""
 }
 
 func (s *shrinker) isDone() bool {
@@ -121,10 +128,11 @@ func (s *shrinker) offer(c candidate) {
 func (s *shrinker) violationsIn(run judge.Run) []checker.Found {
 	all := judge.IncidentsOf(run)
 	i := slices.IndexFunc(all, func(c judge.Incidents) bool { return c.Key == s.key })
-	if i < 0 || run.Error != "" {
+	if i < 0 {
 		return nil
 	}
-	return all[i].Violations
+	isOtherKind := func(v checker.Found) bool { return s.kind != "" && v.Kind != s.kind }
+	return slices.DeleteFunc(slices.Clone(all[i].Violations), isOtherKind)
 }
 
 // execute runs a candidate, and reports whether it shows the cause.
@@ -139,10 +147,11 @@ func (s *shrinker) execute(c candidate, withHistory bool) (res runs.Result, show
 	if res, err = s.runner.Run(s.ctx, j, withHistory); err != nil {
 		return res, false
 	}
+	s.cost += res.Cost
 	if why, unjudged := judge.NotJudged(res.Run); unjudged && len(c.scenario.Nemesis) == 0 {
 		s.unsupported = why
 	}
-	return res, len(s.violationsIn(res.Run)) > 0
+	return res, res.Error == "" && len(s.violationsIn(res.Run)) > 0
 }
 
 // try returns a scenario with the first of the seeds that shows the cause.
@@ -287,13 +296,16 @@ func (s *shrinker) result(first Source) judge.Shrunk {
 	replay := s.job
 	replay.Inline = string(text)
 	res, err := s.runner.Run(s.ctx, replay, true)
-	if err != nil || len(s.violationsIn(res.Run)) == 0 || res.Recorded == nil {
+	if err != nil || res.Error != "" || len(s.violationsIn(res.Run)) == 0 || res.Recorded == nil {
 		shrunk.Reason = strings.TrimSuffix("its scenario did not replay: "+judge.FirstLine(res.Error), ": ")
 		return shrunk
 	}
 	shrunk.Scenario, shrunk.Seed = string(text), s.best.seed
 	for _, f := range facts.Gather(res.Recorded).Faults {
-		if f.Fault != history.Promotion {
+		switch {
+		case f.OnClock() && f.Stop < scenario.Length.Of(res.Recorded.Header.TTL).Nanoseconds():
+			shrunk.Faults = append(shrunk.Faults, f.String()+", whose correction is a jump too")
+		case f.Fault != history.Promotion:
 			shrunk.Faults = append(shrunk.Faults, f.String())
 		}
 	}
