@@ -68,6 +68,21 @@ func TestUnseenChangesAreNobodys(t *testing.T) {
 	wantKind(t, "an overdue key after a step back", checks.Ownership, withReplica(overdue, revived), "")
 }
 
+// A node that was a second primary loads the other one's keys, and no failover is recorded.
+func TestCopiedKeyIsNobodysWrite(t *testing.T) {
+	both := join(gone(0.5, "n2", "c2", "EVALSHA"), taken(1, "c1", 1, "c1#1"))
+	wantKind(t, "the same expiry", checks.TTL, withReplica(both, server(3, "n2", "c2", "EVALSHA", "c1#1", 7.95)), "")
+	wantKind(t, "another expiry", checks.TTL, withReplica(both, server(3, "n2", "c2", "EVALSHA", "c1#1", 5)), TooShort)
+}
+
+// Only a client's command shows that a key has several owners, and is therefore not judged.
+func TestStaleOwnerOnAReplicaHidesNoBug(t *testing.T) {
+	h := withReplica(taken(1, "c1", 1, "c1#1"), failedOver(2, "n1", "n2"),
+		server(3, "n1", "", "HINCRBY", "c2#1,c1#1", 8), failedOver(4, "n2", "n1"),
+		server(5, "n1", "c1", "SET", "c1#2", 10), server(6, "n1", "c2", "SET", "c2#2", 10))
+	wantKind(t, "two owners in a replicated command", checks.Ownership, h, ForeignOverwrite)
+}
+
 // A holder cannot know of a lapse that the node which it asks has never had.
 func TestLapseThatTheServersHide(t *testing.T) {
 	lost := join(taken(1, "c1", 1, "c1#1"), gone(2, "n1", "", history.Lostkeys))

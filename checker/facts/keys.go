@@ -138,12 +138,21 @@ type placeInfo struct {
 	steps []*Touch
 	// asked is the time of the latest client command among the steps.
 	asked int64
+	key   *keyInfo
+}
+
+// keyInfo is what the places of one key share.
+type keyInfo struct {
+	places []*placeInfo
+	// isList is true once a client's command has left several owners in the key.
+	isList bool
 }
 
 // placeInfos returns the summary of each server event's place, in event order, and the same
 // summaries by place.
 func (f *Facts) placeInfos() (each []*placeInfo, byPlace map[Place]*placeInfo) {
 	each, byPlace = make([]*placeInfo, 0, len(f.History.Events)), map[Place]*placeInfo{}
+	keys := map[string]*keyInfo{}
 	for i := range f.History.Events {
 		s := f.History.Events[i].Server
 		if s == nil {
@@ -152,8 +161,11 @@ func (f *Facts) placeInfos() (each []*placeInfo, byPlace map[Place]*placeInfo) {
 		p := Place{s.Node, s.Key}
 		at := byPlace[p]
 		if at == nil {
-			at = &placeInfo{}
-			byPlace[p] = at
+			if keys[s.Key] == nil {
+				keys[s.Key] = &keyInfo{}
+			}
+			at = &placeInfo{key: keys[s.Key]}
+			at.key.places, byPlace[p] = append(at.key.places, at), at
 		}
 		at.owned = at.owned || s.Owner != ""
 		at.counted = at.counted || s.Value != ""
@@ -224,7 +236,11 @@ func (k *Keys) add(f *Facts, on *placeInfo, i int, t int64, s *history.Server) {
 	}
 	counted := f.History.Header.Kind == history.KindRW && s.Value != "" // anonymous readers
 	if strings.Contains(s.Owner, ",") || counted {
-		k.several[p] = true
+		// The trace of a real replica may add a new owner to one that an unseen synchronization has removed.
+		on.key.isList = on.key.isList || s.Client != "" || !f.OneCounts()
+		if on.key.isList {
+			k.several[p] = true
+		}
 	}
 }
 

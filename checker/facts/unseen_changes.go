@@ -19,17 +19,45 @@ func (f *Facts) discountUnseen(s *Touch, on *placeInfo) {
 		s.Before, s.Moved = "", 0
 		return
 	}
-	if !f.isDemoted(s.Node, s.Index) && !f.rolledBack(s.Node, on.asked, s.T) {
+	isFresh := f.isFreshLease(s)
+	isCopy := !isFresh && f.isCopy(s, on.key.places)
+	if !isCopy && !f.isDemoted(s.Node, s.Index) && !f.rolledBack(s.Node, on.asked, s.T) {
 		return
 	}
-	ttl := f.History.Header.TTL.Milliseconds()
-	isOwnLease := OwnerOf(s.Owner) == s.Client && s.Writes() && max(s.PTTL-ttl, ttl-s.PTTL) <= f.expiryNoise()
+	isOwnLease := OwnerOf(s.Owner) == s.Client && s.Writes() && isFresh
 	switch {
 	case !isOwnLease:
 		s.Sure, s.Before, s.Moved = false, s.Owner, 0
 	case s.Before != s.Owner:
 		s.Before = ""
 	}
+}
+
+// isFreshLease reports whether a step left its key with the whole TTL.
+func (f *Facts) isFreshLease(s *Touch) bool {
+	ttl := f.History.Header.TTL.Milliseconds()
+	return max(s.PTTL-ttl, ttl-s.PTTL) <= f.expiryNoise()
+}
+
+// isCopy reports whether a step shows the token and the expiry that a client has left on another node. A
+// synchronization copies keys without an event, and the sentinels may demote a node without announcing it:
+//
+//	0  n1 and n2 are both primaries; c1's SET runs on n2, and its key expires at 10
+//	1  n1 is made a replica of n2, and loads its data
+//	2  c2's script is refused on n1, where c1's key now expires at 10 too
+func (f *Facts) isCopy(s *Touch, copies []*placeInfo) bool {
+	if !f.OneCounts() || s.PTTL < 0 {
+		return false
+	}
+	return slices.ContainsFunc(copies, func(other *placeInfo) bool {
+		if len(other.steps) == 0 {
+			return false
+		}
+		last := other.steps[len(other.steps)-1]
+		gap := s.Clock/1e6 + s.PTTL - (last.Clock/1e6 + last.PTTL)
+		isSame := last.Owner == s.Owner && max(gap, -gap) <= f.expiryNoise()
+		return isSame && last.Node != s.Node && last.Client != ""
+	})
 }
 
 // failoversFrom returns the position of the first failover after an event.
