@@ -75,6 +75,19 @@ func TestCopiedKeyIsNobodysWrite(t *testing.T) {
 	wantKind(t, "another expiry", checks.TTL, withReplica(both, server(3, "n2", "c2", "EVALSHA", "c1#1", 5)), TooShort)
 }
 
+// A client that is led to a second primary cannot delete its key on the first.
+func TestReleaseOnASecondPrimary(t *testing.T) {
+	releasedOn := func(node, owner string, pttl float64, before ...history.Event) *history.History {
+		return withReplica(before, taken(1, "c1", 1, "c1#1"),
+			invoke(2, "c1", history.Release, 1), server(2.05, node, "c1", "EVALSHA", owner, pttl),
+			fail(2.1, "c1", history.Release, 1), gone(10.95, "n1", "", history.Expired), final(20))
+	}
+	granted := server(0.5, "n2", "c2", "SET", "c2#1", 10)
+	wantKind(t, "on a second primary", checks.Orphans, releasedOn("n2", "c2#1", 8.45, granted), "")
+	wantKind(t, "on the node that has the key", checks.Orphans, releasedOn("n1", "c1#1", 8.9, granted), Orphan)
+	wantKind(t, "on a node that never was a primary", checks.Orphans, releasedOn("n2", "", -0.002), Orphan)
+}
+
 // Only a client's command shows that a key has several owners, and is therefore not judged.
 func TestStaleOwnerOnAReplicaHidesNoBug(t *testing.T) {
 	h := withReplica(taken(1, "c1", 1, "c1#1"), failedOver(2, "n1", "n2"),

@@ -294,13 +294,38 @@ func (o *orphanChecker) cleanupBlocked(p facts.Place, l *keyLifetime, t tenure) 
 	})
 }
 
+// reachedOtherPrimary reports whether the cleanup was executed by a second primary, which never had the token:
+//
+//	0  n1 is cut off from the other nodes, and n4 is elected; both serve the key
+//	1  c1 is granted the lock by n4, and its client reloads the slots from n1
+//	2  c1's release runs on n1, and finds nothing to delete
+func (o *orphanChecker) reachedOtherPrimary(p facts.Place, l *keyLifetime, t tenure) bool {
+	f := o.facts
+	if !f.OneCounts() {
+		return false
+	}
+	_, sent := facts.SplitAt(f.Keys.ByClient[l.client], max(t.cleanup, l.From))
+	sent, _ = facts.SplitAt(sent, t.To+1)
+	for _, s := range slices.Backward(sent) {
+		if s.Key != p.Key {
+			continue
+		}
+		earlier, _ := facts.Split(f.Keys.ByPlace[s.Place], s.Index)
+		wasPrimary := slices.ContainsFunc(earlier, func(x *facts.Touch) bool { return x.Wrote() || x.Succeeds() })
+		hadToken := facts.Carries(s.Before, l.token) || facts.Carries(s.Owner, l.token)
+		return s.Node != p.Node && wasPrimary && !hadToken && !facts.IsError(s.Reply)
+	}
+	return false
+}
+
 // checkUnowned checks an interval in which a key existed outside any tenure, and reports whether it
 // found a violation.
 func (o *orphanChecker) checkUnowned(p facts.Place, l *keyLifetime, t tenure, free facts.Interval, toTheEnd bool) bool {
 	f := o.facts
 	final := l.touches[len(l.touches)-1]
 	died := t.a.CrashIndex >= 0 && f.History.Events[t.a.CrashIndex].T <= free.From+o.grace
-	hindered := died || o.cleanupBlocked(p, l, t) || f.wasClusterDown(p, t.cleanup, t.To) || o.late(p, l, t)
+	missedNode := f.wasClusterDown(p, t.cleanup, t.To) || o.reachedOtherPrimary(p, l, t)
+	hindered := died || o.cleanupBlocked(p, l, t) || missedNode || o.late(p, l, t)
 	renewed := o.renewed(p, l, free)
 	long := free.To-free.From > o.grace
 	kind, what := "", ""
