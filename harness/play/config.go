@@ -143,7 +143,7 @@ func (c Config) header(nodes int, store Store) history.Header {
 		Schema: history.Schema, Scenario: s.Name, Lock: c.Lock.Name, Resource: s.Workload.Resource, ResourceStore: c.Resource.String(),
 		World: string(c.World.Name()), Traced: c.World.Name() == cluster.Sim && !c.Topology.Store(), Topology: string(c.Topology), Nodes: nodes, Quorum: c.quorum(), Clients: s.Clients,
 		Seed: c.Seed, TTL: ttl, Drift: c.Lock.Drift, Waits: c.Lock.Waits, Abilities: c.abilities(),
-		SilentRelease: c.Lock.SilentRelease || c.Lock.UncheckedRelease && s.Workload.Strict,
+		SilentRelease: c.hasSilentRelease(),
 		Strict:        s.Workload.Strict,
 		OtherTTL:      s.Workload.ExtendTTL.Given || ttl != s.Workload.LockTTL.Of(c.TTL),
 		MinHold:       c.Lock.MinHold, Keys: c.Lock.DeclaredKeysOf(s.Workload.Names()...),
@@ -166,6 +166,13 @@ func (c Config) Nodes() int {
 		return c.Running
 	}
 	return c.Scenario.NodesOf(c.Topology)
+}
+
+// hasSilentRelease reports whether the result of a release must not be compared with the keys. For a lock that
+// declares that it ignores the replies, the checks would do so in a strict run, and if one node is a quorum.
+func (c Config) hasSilentRelease() bool {
+	hasOneVoter := c.Topology != cluster.Independent && c.quorum() <= 1
+	return c.Lock.SilentRelease || c.Lock.UncheckedRelease && (c.Scenario.Workload.Strict || hasOneVoter)
 }
 
 // quorum returns 1 for a single-node lock on independent nodes, a majority for a quorum lock on a
