@@ -87,7 +87,7 @@ func TestEveryPairOfKindsRuns(t *testing.T) {
 }
 
 func TestPairsWithElections(t *testing.T) {
-	needs.Programs(t, "cc", "redis-server")
+	withRealServers(t)
 	others := []string{"kill", "failover"}
 	if needs.Long() {
 		others = append(others, "stall", "cut", "disconnect", "partition", "delay", "clock",
@@ -123,7 +123,7 @@ nemesis:
 `
 
 func TestFailoversFollowOneAnother(t *testing.T) {
-	needs.Programs(t, "cc", "redis-server")
+	withRealServers(t)
 	for topology, running := range map[cluster.Topology]string{
 		cluster.Replicated: "{alive: true}", cluster.Sentinel: "{alive: true}", cluster.RedisCluster: "{mode: force}",
 	} {
@@ -143,7 +143,7 @@ func TestFailoversFollowOneAnother(t *testing.T) {
 // On Sentinel, go-redis's failover client meets faults while it holds a mutex, and elections overlap. Its
 // client for a Redis Cluster reorders its nodes after a minute.
 func TestRandomFaultsWithElectionsAreReproducible(t *testing.T) {
-	needs.Programs(t, "cc", "redis-server")
+	withRealServers(t)
 	s, err := scenarios.Load("random-faults")
 	if err != nil {
 		t.Fatal(err)
@@ -162,4 +162,12 @@ func TestRandomFaultsWithElectionsAreReproducible(t *testing.T) {
 			t.Errorf("%s: one seed gave two histories", topology)
 		}
 	}
+}
+
+// withRealServers declares a test whose servers run in virtual time, and defers it until the sequential tests have
+// ended. Such servers leave a socket open in this process, which the simulator takes for the connection of a fake lock.
+func withRealServers(t *testing.T) {
+	t.Helper()
+	needs.Programs(t, "cc", "redis-server")
+	t.Parallel()
 }

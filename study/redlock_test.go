@@ -138,8 +138,12 @@ func TestLinks(t *testing.T) {
 		heads[anchor(c.Name)] = true
 	}
 	links := regexp.MustCompile(`\]\(#([^)]*)\)`).FindAllStringSubmatch(p.b.String(), -1)
-	if len(links) != len(heads) {
-		t.Errorf("%d links for %d claims", len(links), len(heads))
+	toClaims := slices.DeleteFunc(slices.Clone(links), func(l []string) bool { return !heads[l[1]] })
+	if len(toClaims) != len(heads) {
+		t.Errorf("%d links for %d claims", len(toClaims), len(heads))
+	}
+	for _, finding := range regexp.MustCompile(`(?m)^### (.*)$`).FindAllStringSubmatch(p.b.String(), -1) {
+		heads[anchor(finding[1])] = true
 	}
 	if !strings.Contains(redlockClaims()[8].Untested, "](#"+anchor(worthTitle)+")") {
 		t.Error("the claim on bounds does not lead to the table")

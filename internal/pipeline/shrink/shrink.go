@@ -6,8 +6,9 @@
 //	long run    c3 acquires at 21.4 TTL; n2 is cut off from 20.9 to 22.5, and killed at 21.5
 //	restaged    c1 acquires at 0;        n2 is cut off from 0 to 1.1,     and killed at 0.1
 //
-// If that fails, its faults get other durations. Only then are faults removed from the long run, whose remainder is
-// restaged in turn. Every candidate runs in the simulator, also if the long run was on real servers.
+// If that fails, a few of the run's faults at a time are tried at random moments. Only then are faults removed from
+// the long run, whose remainder is restaged in turn. Every candidate runs in the simulator, also if the long run was
+// on real servers.
 package shrink
 
 import (
@@ -41,8 +42,10 @@ const (
 	enoughFaults = 3
 	// incidentsPerRun is how many violations of one run are restaged.
 	incidentsPerRun = 3
-	// variations is how many restaged scenarios get other durations, if none has shown the cause as it was.
-	variations = 120
+	// longestRestaged is the length, in TTLs, beyond which restaging saves little.
+	longestRestaged = 10
+	// recombinations is how many random sets of faults are tried, if no restaged incident has shown the cause.
+	recombinations = 240
 	// maxRuns limits the runs for one cause, and maxCost the sum of their [judge.Run.Cost]: a long run whose
 	// suspicions must be confirmed costs as much as a hundred short ones.
 	maxRuns = 400
@@ -70,7 +73,7 @@ func Cause(ctx context.Context, runner runs.Runner, key string, from []Source) (
 		}
 	}
 	for _, rec := range recordings {
-		s.restageWithOtherDurations(rec, variations/len(recordings))
+		s.recombine(rec, recombinations/len(recordings))
 	}
 	if !cluster.World(first.Job.World).Real() { // only the simulator repeats a long run
 		for _, rec := range recordings {
@@ -181,28 +184,27 @@ func (s *shrinker) restage(rec *recording) {
 			if s.isDone() {
 				return
 			}
-			if c, ok := s.try(rec.restaged(v, attempt), 1, 2, 3); ok {
+			scenario := rec.restaged(v, attempt)
+			if scenario.Length.TTLs > longestRestaged {
+				continue
+			}
+			if c, ok := s.try(scenario, 1, 2, 3); ok {
 				s.offer(s.simplify(s.removeFaults(c, 1, 2)))
 			}
 		}
 	}
 }
 
-// restageWithOtherDurations is for an incident that depends on state from long before, such as a fencing counter.
-// At the start of a run, the same faults do the same harm only if they end at other times.
-func (s *shrinker) restageWithOtherDurations(rec *recording, attempts int) {
+// recombine tries a few of a recording's faults at a time, at the start of a short run. It is for an incident that
+// depends on state from long before, such as a client that an earlier fault has left stuck.
+func (s *shrinker) recombine(rec *recording, attempts int) {
 	violations := s.violationsIn(rec.run)
+	if len(violations) == 0 || len(rec.injected) == 0 {
+		return
+	}
 	rng := rand.New(rand.NewPCG(rec.run.Seed, 0))
-	for attempt := 0; attempt < attempts && len(violations) > 0 && !s.isDone(); attempt++ {
-		violation := violations[attempt%min(len(violations), incidentsPerRun)]
-		scenario := rec.restaged(violation, rng.IntN(originsPerIncident))
-		for i := range scenario.Nemesis {
-			if step := &scenario.Nemesis[i]; !step.For.IsZero() {
-				percent := 20 + rng.Int64N(100)
-				step.For = rec.span(max(rec.ttls(step.For.TTLs)*percent/100, rec.ttls(0.001)))
-			}
-		}
-		if c, ok := s.try(scenario, 1); ok {
+	for attempt := 0; attempt < attempts && !s.isDone(); attempt++ {
+		if c, ok := s.try(rec.recombined(violations[0], rng), 1); ok {
 			s.offer(s.simplify(s.removeFaults(c, 2, 3)))
 		}
 	}

@@ -2,6 +2,7 @@ package attribution
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
@@ -59,6 +60,27 @@ func (t *Trace) drawnElsewhere(highest map[facts.Place]int64, p facts.Place, val
 		}
 	}
 	return false
+}
+
+// counterLostInHold returns the evidence that a node lost, during a hold, a counter that its release then read. A
+// lock may compare that counter with its fencing token, to find out whether the hold was interrupted.
+func (t *Trace) counterLostInHold(a *facts.Acquisition) Evidence {
+	if a.ReleaseDoneIndex < 0 {
+		return Evidence{}
+	}
+	release := t.History.Events[a.ReleaseIndex:a.ReleaseDoneIndex]
+	for _, i := range t.within(t.counters.resets, a.LeaseStart, a.ReleaseDone) {
+		loss := t.History.Events[i].Server
+		readsCounter := func(e history.Event) bool {
+			s := e.Server
+			return s != nil && s.Client == a.Client && s.Node == loss.Node && s.Key == loss.Key
+		}
+		if slices.ContainsFunc(release, readsCounter) {
+			what := fmt.Sprintf("%s lost the counter %s at %s", loss.Node, loss.Key, t.At(t.timeOf(i)))
+			return Evidence{Acts: []Act{{Nodes: []string{loss.Node}, What: what}}}
+		}
+	}
+	return Evidence{}
 }
 
 // counterReset returns the evidence that the servers set back the source of fencing tokens between some grants.

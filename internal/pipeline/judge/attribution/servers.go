@@ -61,7 +61,10 @@ func (t *Trace) Servers(check string, v *checker.Found) Evidence {
 	case holder == nil:
 		return Evidence{}
 	case v.Kind == checker.NoButDeleted, v.Kind == checker.EarlyNo:
-		return t.deprived(holder, holder.ReleaseIndex)
+		if e := t.deprived(holder, holder.ReleaseIndex); e.Implicates() {
+			return e
+		}
+		return t.counterLostInHold(holder)
 	case check == checks.Lease:
 		return t.deprived(holder, max(v.Roles.Event(checker.RoleLoss), holder.DoneIndex))
 	case v.Kind == checker.LateNotice:
