@@ -3,6 +3,8 @@ package play
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/history"
@@ -45,7 +47,7 @@ func outcome(op history.Op, err error) history.Op {
 		return op
 	}
 	class := impl.Classify(err)
-	op.Type, op.Code, op.Error = history.Info, string(class.Code), secret.Redact(err.Error())
+	op.Type, op.Code, op.Error = history.Info, string(class.Code), errorText(err)
 	op.Running = errors.Is(err, impl.ErrUnanswered)
 	if class.Definite {
 		op.Type = history.Fail
@@ -177,7 +179,7 @@ func (h *hold) askRenewal() {
 	if err := s.RenewalErr(); err != nil {
 		h.renewal = true
 		op := h.op(history.Renewal, history.Note)
-		op.Code, op.Error = string(impl.Classify(err).Code), secret.Redact(err.Error())
+		op.Code, op.Error = string(impl.Classify(err).Code), errorText(err)
 		h.thread.note(op)
 	}
 }
@@ -254,4 +256,16 @@ func (h *hold) checkLateLoss() {
 	if h.isLost() {
 		h.note(history.Lost)
 	}
+}
+
+// errorText returns an error as the history stores it. go-redis asks all sentinels at once, and lists their errors
+// in the order in which its goroutines end, which the seed does not determine.
+func errorText(err error) string {
+	const noSentinel = "all sentinels specified in configuration are unreachable: "
+	text := secret.Redact(err.Error())
+	before, list, ok := strings.Cut(text, noSentinel)
+	if !ok {
+		return text
+	}
+	return before + noSentinel + strings.Join(slices.Sorted(strings.SplitSeq(list, "\n")), "\n")
 }

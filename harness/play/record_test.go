@@ -169,3 +169,12 @@ func TestLiveness(t *testing.T) {
 		t.Error("all that live have been granted the lock")
 	}
 }
+
+// The order in which the sentinels refuse a client must not change the history.
+func TestErrorsOfSentinelsAreSorted(t *testing.T) {
+	const prefix = "redis: all sentinels specified in configuration are unreachable: "
+	got := errorText(errors.New(prefix + "s2 refused\ns3 refused\ns1 refused"))
+	if want := prefix + "s1 refused\ns2 refused\ns3 refused"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
