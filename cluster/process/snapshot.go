@@ -49,7 +49,8 @@ func (tr *tracer) connected(ctx context.Context) error {
 	now := tr.node.clock.shows()
 	tr.names, tr.source, tr.stale = names, sourceOf(info), stale
 	if stale {
-		found, mark = maps.Clone(tr.stream.Keys), ""
+		// The mark still applies: a node that loads its data sends notifications that no command explains.
+		found = maps.Clone(tr.stream.Keys)
 	}
 	tr.stream.Reset(found, now, mark)
 	if tr.trace.w.layout.elects {
