@@ -150,7 +150,7 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	case a.Key == "":
 		return t.lossesInHold(a, b.Done)
 	case b.Key == "":
-		return t.deprived(a, t.grantOf(b))
+		return t.untracedGrant(a, b)
 	}
 	var freed []absence
 	spare, isNeeded := int64(facts.Never), false
@@ -176,6 +176,19 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 	}
 	e := t.evidenceOf(victim, freed)
 	e.spare = spare
+	return e
+}
+
+// untracedGrant returns the evidence for a rival whose token is not known. A real server's trace misses commands while
+// it reconnects, so it may not show which node granted the lock. The cause then stays undetermined.
+func (t *Trace) untracedGrant(holder, rival *facts.Acquisition) Evidence {
+	e := t.deprived(holder, t.grantOf(rival))
+	if e.Implicates() || t.Complete() || len(t.Keys.During(rival)) > 0 {
+		return e
+	}
+	if e = t.lossesInHold(holder, rival.Done); e.Proves() {
+		return Evidence{Doubt: e.Acts[0].What + ", but the trace lacks the grant to " + rival.Client}
+	}
 	return e
 }
 

@@ -1,0 +1,47 @@
+package attribution
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/history"
+)
+
+func acquired(second int64, client string, acq int, commands ...history.Event) []history.Event {
+	op := func(at int64, kind history.Type) []history.Event {
+		return []history.Event{{T: at, Op: &history.Op{Process: acq, Client: client, F: history.Acquire, Type: kind, Acq: acq}}}
+	}
+	return slices.Concat(op(second*1e9-1e6, history.Invoke), commands, op(second*1e9+1e6, history.OK))
+}
+
+// c1 holds the lock on n1, and c2 is granted it by a command that the trace does not have.
+func TestGrantThatTheTraceLacks(t *testing.T) {
+	set := history.Event{T: 1e9, Server: &history.Server{
+		Node: "n1", Clock: 1e9, Client: "c1", Cmd: "SET", Key: "lock", Reply: "OK", Owner: "c1#1", PTTL: 10000,
+	}}
+	takeover := []history.Event{{T: 2e9, Nemesis: &history.Nemesis{
+		ID: 1, Fault: failover, Phase: history.Start, On: []string{"n1", "n4"}, What: "n1 runs on, n4 takes over",
+	}}}
+	promoted := []history.Event{{T: 2e9, Server: &history.Server{
+		Node: "n4", Clock: 2e9, Cmd: history.Promoted, Key: "lock", Owner: "c1#1", PTTL: 9000,
+	}}}
+	for _, c := range []struct {
+		name, world string
+		between     []history.Event
+		isDoubtful  bool
+	}{
+		{"on real servers, beside a second primary", "process", slices.Concat(promoted, takeover), true},
+		{"on real servers, without a fault", "process", nil, false},
+		{"in the simulator, whose trace is complete", "sim", slices.Concat(promoted, takeover), false},
+	} {
+		trace := New(facts.Gather(&history.History{
+			Header: history.Header{World: c.world, Topology: "cluster", Nodes: 6, TTL: 10 * time.Second},
+			Events: slices.Concat(acquired(1, "c1", 1, set), c.between, acquired(3, "c2", 2)),
+		}))
+		if e := trace.overlap(trace.Holds()); e.Proves() || (e.Doubt != "") != c.isDoubtful {
+			t.Errorf("%s: got %+v, want no proof, and doubt %v", c.name, e, c.isDoubtful)
+		}
+	}
+}
