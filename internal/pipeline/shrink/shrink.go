@@ -50,13 +50,18 @@ const (
 	// suspicions must be confirmed costs as much as a hundred short ones.
 	maxRuns = 400
 	maxCost = 500_000
+	// maxServerRuns replaces maxRuns for a topology that starts server programs for each run, such as Sentinel.
+	maxServerRuns = 30
 )
 
 // Cause shrinks the cause with the given key. It also returns the job that replays the result, whose Scenario is a
 // name for the file.
 func Cause(ctx context.Context, runner runs.Runner, key string, from []Source) (judge.Shrunk, store.Job) {
 	first := from[0]
-	s := &shrinker{ctx: ctx, runner: runner, key: key, job: simulatorJob(first)}
+	s := &shrinker{ctx: ctx, runner: runner, key: key, job: simulatorJob(first), runLimit: maxRuns}
+	if !cluster.Topology(first.Run.Topology).Simulated() {
+		s.runLimit = maxServerRuns
+	}
 	if all := s.violationsIn(first.Run); len(all) > 0 {
 		s.kind = all[0].Kind
 	}
@@ -107,14 +112,14 @@ type shrinker struct {
 	kind string
 	job  store.Job
 
-	runs, cost int
-	best       *candidate
+	runs, runLimit, cost int
+	best                 *candidate
 	// unsupported is why the simulator cannot run the lock, if so.
 	unsupported string
 }
 
 func (s *shrinker) mustStop() bool {
-	return s.ctx.Err() != nil || s.runs >= maxRuns || s.cost >= maxCost || s.unsupported != ""
+	return s.ctx.Err() != nil || s.runs >= s.runLimit || s.cost >= maxCost || s.unsupported != ""
 }
 
 func (s *shrinker) isDone() bool {
