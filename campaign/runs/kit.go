@@ -72,7 +72,8 @@ func (k Kit) names() []string {
 // Configure returns the run configuration for a job, whose world writes its files to dir.
 func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
 	cfg, err := k.configure(fit(s, lock, j), lock, j, dir)
-	if j.Auto || s.Random != nil {
+	isRandom := s.Random != nil || j.TimeLimit > 0 // the scenario of a replay has its faults drawn already
+	if j.Auto || isRandom {
 		cfg.StopEarly = stopAtStorm
 	}
 	return cfg, err
