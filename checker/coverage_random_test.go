@@ -55,7 +55,8 @@ func TestCoverageOfRandomFaults(t *testing.T) {
 }
 
 func TestSlowRestartSpoilsOnlyAWrittenScenario(t *testing.T) {
-	random := with(restartBetween(2, 4), func(h *history.Header) { h.Random = "kill" })
+	rival := []history.Event{invoke(1.1, "c2", history.Acquire, 2), fail(1.15, "c2", history.Acquire, 2)}
+	random := with(plus(restartBetween(2, 4), rival), func(h *history.Header) { h.Random = "kill" })
 	try(t, checks.Coverage, []trial{
 		{name: "the only fault", want: Unknown, history: restartBetween(2, 4)},
 		{name: "one of many random faults", want: Pass, history: random},

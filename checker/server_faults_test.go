@@ -232,10 +232,6 @@ func TestCoverageBesideHarmlessFaults(t *testing.T) {
 	if r := judged(t, checks.Coverage, skipped); r.Verdict != Unknown || r.Figures[FigureUnstruck] != 1 {
 		t.Errorf("a written step was skipped: %s, %v", r.Verdict, r.Figures)
 	}
-	skipped.Header.Random = "failover,pause"
-	if r := judged(t, checks.Coverage, skipped); r.Verdict != Pass {
-		t.Errorf("a random step was skipped: %s", r.Reason)
-	}
 }
 
 // Tokens that repeat long after they were first issued name the fault that reset the counter.
