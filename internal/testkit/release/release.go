@@ -11,7 +11,7 @@ import (
 )
 
 // Latest is the latest commit that users had before the first tag.
-const Latest = "598770d80636f2608192fe0cfb397b45d0fa63b1"
+const Latest = "518167496949943d742886842b8651a5814c558d"
 
 // Extract copies a revision of the repository in dir into a directory, without its symbolic links.
 func Extract(dir, revision, into string) error {
