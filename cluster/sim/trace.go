@@ -169,14 +169,39 @@ func (w *World) aliasOf(client, token string) string {
 // emit passes events to the run. The caller must hold no lock, because an event may trigger a fault on
 // the same node.
 func (w *World) emit(events []event) {
-	if w.cfg.OnServer == nil {
+	if w.cfg.OnServer == nil || len(events) == 0 {
 		return
 	}
-	for i := range events {
-		if by := events[i].by; by != nil {
-			w.cfg.OnCallers(&events[i].Server, by)
+	// A fault that a command's first event has triggered strikes after the whole command, so the events of the
+	// command's other keys must precede those of the fault.
+	if first := events[0]; first.Client == "" {
+		w.mu.Lock()
+		unfinished := w.emitting[first.Node]
+		w.mu.Unlock()
+		w.drain(unfinished)
+	} else if len(events) > 1 {
+		w.mu.Lock()
+		w.emitting[first.Node] = &events
+		w.mu.Unlock()
+	}
+	w.drain(&events)
+}
+
+// drain passes on the events of a queue, which may be nil. A fault that one of them triggers may drain the rest.
+func (w *World) drain(queue *[]event) {
+	for queue != nil {
+		w.mu.Lock()
+		if len(*queue) == 0 {
+			w.mu.Unlock()
+			return
 		}
-		w.cfg.OnServer(&events[i].Server)
+		next := &(*queue)[0]
+		*queue = (*queue)[1:]
+		w.mu.Unlock()
+		if next.by != nil {
+			w.cfg.OnCallers(&next.Server, next.by)
+		}
+		w.cfg.OnServer(&next.Server)
 	}
 }
 

@@ -103,6 +103,8 @@ type World struct {
 	unknown      []string    // unsimulated features that clients requested
 	withFallback []string    // those for which the lock has a fallback
 	closed       bool
+	// emitting holds, by node, the events of its latest command that the run has not received yet.
+	emitting map[string]*[]event
 }
 
 // client is the network state of one client.
@@ -129,6 +131,7 @@ func New(cfg Config) (*World, error) {
 		cfg: cfg, start: time.Now(), byName: map[string]*node{}, clients: map[string]*client{},
 		links: make(map[cluster.Link]*link, (2*cfg.Clients+cfg.Nodes)*(cfg.Nodes+1)), streams: map[cluster.Link]*replicationStream{},
 		aliases: map[string]string{}, tokens: map[string]int{}, counted: map[keyID]bool{},
+		emitting: map[string]*[]event{},
 	}
 	var servers []string
 	if cfg.Backend == nil {
