@@ -45,3 +45,33 @@ func TestGrantThatTheTraceLacks(t *testing.T) {
 		}
 	}
 }
+
+// c1 reuses its token. Its old key expires on n1 while it waits, n2 grants it the lock, and n1 takes over without it.
+func TestFailoverToANodeThatOnceHadTheToken(t *testing.T) {
+	set := func(at int64, node, client string) history.Event {
+		return history.Event{T: at, Server: &history.Server{
+			Node: node, Clock: at, Client: client, Cmd: "SET", Key: "lock", Reply: "OK",
+			Owner: client + "#1", PTTL: 10000,
+		}}
+	}
+	takeover := func(id int, at int64, from, to string) history.Event {
+		return history.Event{T: at, Nemesis: &history.Nemesis{
+			ID: id, Fault: failover, Phase: history.Start, On: []string{from, to},
+		}}
+	}
+	expiry := history.Event{T: 12e9, Server: &history.Server{
+		Node: "n1", Clock: 12e9, Cmd: history.Expired, Key: "lock", Owner: "c1#1", PTTL: -2,
+	}}
+	waiting := acquired(20, "c1", 2, expiry, set(20e9, "n2", "c1"))
+	waiting[0].T = 11.5e9
+	trace := New(facts.Gather(&history.History{
+		Header: history.Header{World: "sim", Topology: "replicated", Nodes: 2, TTL: 10 * time.Second},
+		Events: slices.Concat(
+			acquired(1, "c1", 1, set(1e9, "n1", "c1")), []history.Event{takeover(1, 2e9, "n1", "n2")},
+			waiting, []history.Event{takeover(2, 20.5e9, "n2", "n1")},
+			acquired(21, "c2", 3, set(21e9, "n1", "c2"))),
+	}))
+	if e := trace.overlap(trace.Holds()[1:]); !e.Proves() {
+		t.Errorf("got %+v, want the failover as the cause", e)
+	}
+}

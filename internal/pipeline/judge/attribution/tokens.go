@@ -257,6 +257,9 @@ func (t *Trace) isLoss(x *stay) bool {
 // absenceOn returns what had become of an acquisition's token on a node before an event.
 func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence {
 	x := t.stayOf(a, node, before)
+	if x != nil && t.precedesGrant(x, a) {
+		x = nil
+	}
 	here := absence{node: node}
 	if x != nil {
 		here = t.fateOf(x, before)
@@ -284,6 +287,16 @@ func (t *Trace) absenceOn(a *facts.Acquisition, node string, before int) absence
 	}
 	here.due = t.due(set) // a former primary may have renewed it since
 	return here
+}
+
+// precedesGrant reports whether a stay had ended before another primary granted an acquisition. A lock that reuses its
+// token may have left such a stay in an earlier hold, which expired while the acquire was waiting.
+func (t *Trace) precedesGrant(x *stay, a *facts.Acquisition) bool {
+	if !t.OneCounts() || x.gone == nil {
+		return false
+	}
+	_, grant := t.originOf(a, a.DoneIndex)
+	return grant != nil && grant.Node != x.stored.Node && x.gone.Index < grant.Index
 }
 
 // lostSecondKey returns when a node lost another expiring key of the grant that began a stay, while the stay lasted.
