@@ -20,7 +20,8 @@ jobs:
           go-version-file: go.mod
       - run: sudo apt-get update && sudo apt-get install -y redis-server
       - run: make build
-      - run: sed -i "s/^seed: .*/seed: $GITHUB_RUN_NUMBER/" .github/random-faults.yaml
+      - run: |
+          sed -i "s/^seed: .*/seed: $GITHUB_RUN_NUMBER/" .github/random-faults.yaml
       - run: ./holdfast gate --config .github/random-faults.yaml
       - uses: actions/upload-artifact@v4
         if: failure()
