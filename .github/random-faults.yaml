@@ -3,7 +3,8 @@
 name: nightly
 seed: 1
 runs:
-  - {locks: [reference, basic, redlock], scenarios: random-faults, time-limit: 24h}
+  - {locks: reference, scenarios: random-faults, topology: replicated, time-limit: 24h}
+  - {locks: reference, scenarios: random-faults, topology: independent, time-limit: 24h}
   - {locks: reference, scenarios: random-faults, topology: single, time-limit: 24h}
   - {locks: reference, scenarios: random-faults, topology: sentinel, time-limit: 2h}
   - {locks: reference, scenarios: random-faults, topology: cluster, time-limit: 2h}
