@@ -132,7 +132,7 @@ func Explore(d Design, b Bounds) Answer {
 func (s state) faults() int { return bits.OnesCount8(uint8(s.used)) }
 
 // visit queues a moment, and the moments that follow from it if only time passes. A pause can leave an
-// event overdue, and time then stands still until that event has happened.
+// event overdue, and virtual time does not advance until that event has happened.
 func (e *explorer) visit(m moment) {
 	if m.isEmpty() {
 		return
