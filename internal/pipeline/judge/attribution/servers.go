@@ -60,6 +60,8 @@ func (t *Trace) Servers(check string, v *checker.Found) Evidence {
 		return t.contradiction(holds)
 	case holder == nil:
 		return Evidence{}
+	case v.Kind == checker.ForeignOverwrite:
+		return t.overwrittenAfterLoss(holder, slices.Max(v.Ops))
 	case v.Kind == checker.NoButDeleted, v.Kind == checker.EarlyNo:
 		if e := t.deprived(holder, holder.ReleaseIndex); e.Implicates() {
 			return e

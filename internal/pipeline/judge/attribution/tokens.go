@@ -2,7 +2,6 @@ package attribution
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -297,48 +296,6 @@ func (t *Trace) precedesGrant(x *stay, a *facts.Acquisition) bool {
 	}
 	_, grant := t.originOf(a, a.DoneIndex)
 	return grant != nil && grant.Node != x.stored.Node && x.gone.Index < grant.Index
-}
-
-// lostSecondKey returns when a node lost another expiring key of the grant that began a stay, while the stay lasted.
-// A lock may exclude others with one key, and name its owner in another.
-func (t *Trace) lostSecondKey(a *facts.Acquisition, x *stay, before int) (at int64, ok bool) {
-	if x.gone != nil {
-		before = min(before, x.gone.Index)
-	}
-	node, granted := x.stored.Node, x.stored.T
-	grant := t.within(t.commands[link{a.Client, node}], granted-t.Slight(), max(a.Done, granted))
-	for _, loss := range t.within(t.losses, granted-t.Slight(), t.timeOf(before-1)) {
-		gone := t.History.Events[loss].Server
-		wasSet := func(i int) bool {
-			s := t.History.Events[i].Server
-			return i < loss && s.Key == gone.Key && s.PTTL > 0
-		}
-		if loss < before && gone.Node == node && gone.Key != a.Key && slices.ContainsFunc(grant, wasSet) {
-			return t.timeOf(loss), true
-		}
-	}
-	return 0, false
-}
-
-// PartialLoss describes how a node lost one of the keys of a hold before its release, and kept another.
-// It returns "" if none did.
-func (t *Trace) PartialLoss(a *facts.Acquisition) string {
-	if !a.Held() || a.ReleaseIndex < 0 {
-		return ""
-	}
-	for _, loss := range t.within(t.losses, a.LeaseStart, a.ReleaseInvoked) {
-		gone := t.History.Events[loss].Server
-		var isOwn, hasOther bool
-		for _, i := range t.within(t.commands[link{a.Client, gone.Node}], a.LeaseStart, a.Done) {
-			if s := t.History.Events[i].Server; s.PTTL > 0 {
-				isOwn, hasOther = isOwn || s.Key == gone.Key, hasOther || s.Key != gone.Key
-			}
-		}
-		if isOwn && hasOther {
-			return fmt.Sprintf("%s lost one of %s's keys at %s", gone.Node, a.Client, t.At(t.timeOf(loss)))
-		}
-	}
-	return ""
 }
 
 // originOf returns the command that last set the expiry of an acquisition's token, and the stay on that primary.

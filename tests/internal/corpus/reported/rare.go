@@ -27,6 +27,8 @@ var rare = []known.Entry{
 	{Name: "a quorum takes back the votes that it heard of", Config: onQuorum(cleansAnsweredOnly), Twin: "quorum", Want: finds(`orphans: orphan`)},
 	{Name: "a renewer that ends when it is idle", Config: leased(idleRenewer(true))},
 	{Name: "a renewer that is thought to be there", Config: leased(idleRenewer(false)), Twin: "a renewer that ends when it is idle", Want: finds(`renewal: stopped`)},
+	{Name: "a sorted set with heartbeats", Config: leased(ranked)},
+	{Name: "a baton in a list", Config: leased(baton)},
 	{Name: "a session", Config: leased(session(false))},
 	{Name: "a session whose end is ignored", Config: leased(session(true)), Twin: "a session", Want: finds(`continuity: `)},
 	{Name: "taken over by a DEL", Config: leased(takenOverByDel), Twin: "record with an end", Want: finds(secondHolder)},
