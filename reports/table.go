@@ -28,7 +28,9 @@ func (p *page) table(rows [][]string) {
 			p.addWrapped(head, row[last])
 			continue
 		}
-		p.add(strings.TrimRight(head, " "))
+		if head = strings.TrimRight(head, " "); head != "" { // a further line of a row has only its last cell
+			p.add(head)
+		}
 		if n > 0 {
 			p.addWrapped("    ", row[last])
 		}

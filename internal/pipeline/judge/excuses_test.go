@@ -158,3 +158,35 @@ func TestCauseOfAnOrphan(t *testing.T) {
 		})
 	}
 }
+
+// The script that draws the first token also triggers the flush.
+func TestCounterThatIsLostAtItsOwnCommand(t *testing.T) {
+	run, _ := simulate(t, "reference", shortWork, "{when: {command: EVALSHA, nth: 2}, flush: {node: n1}}")
+	if v := firstOf(t, run.Checks, checks.Fencing); v.Exemption != "data-loss" {
+		t.Errorf("%s by %q: %s", v.Severity, v.Exemption, v.Summary)
+	}
+}
+
+// The key stays through later acquisitions, which have nothing to do with its cause.
+func TestAnEffectThatOutlastsItsAcquisition(t *testing.T) {
+	for _, c := range []struct {
+		lock, effect, cause string
+		seed                uint64
+	}{
+		{"setnx-then-pexpire", checker.LeftForEver, checker.NoTTL, 9000001},
+		{"renewed-after-loss", checker.KeptAlive, checker.AfterRelease, 6000001},
+	} {
+		kit := runs.Kit{Find: catalogue.Find, Settle: demonstrate.Settle}
+		job := store.Job{Scenario: "random-faults", Lock: c.lock, World: "sim", Seed: c.seed}
+		run, _ := kit.Play(t.Context(), job, runs.Keep{})
+		effects := map[string]string{}
+		for _, incidents := range judge.IncidentsOf(run) {
+			for _, v := range incidents.Violations {
+				effects[v.Kind] = incidents.Key
+			}
+		}
+		if got := effects[c.effect]; got != c.cause {
+			t.Errorf("%s: the cause of %s is %q, want %s", c.lock, c.effect, got, c.cause)
+		}
+	}
+}

@@ -182,6 +182,12 @@ func (l linked) explains(effect linked) bool {
 	return checks.LeadsTo(l.name(), effect.name()) && mayFollow(*effect.Found, *l.Found)
 }
 
+// lastingCause has the effects whose cause outlasts an acquisition. They follow from any such violation of their client.
+var lastingCause = map[string]string{checker.LeftForEver: checker.NoTTL, checker.KeptAlive: checker.AfterRelease}
+
+// ofClient is a kind of violation of one client.
+type ofClient struct{ client, kind string }
+
 // linkEffects sets EffectOf for each violation that follows from another one about the same acquisition.
 //
 //	1  c1's release deletes c2's key          ownership: foreign-delete
@@ -203,11 +209,15 @@ func linkEffects(trace *attribution.Trace, results []checker.Result) {
 	// Of the violations with one name and cause, an acquisition needs only the first as a candidate.
 	about := map[*facts.Acquisition][]linked{}
 	var blocking []linked
+	lasting := map[ofClient][]linked{}
 	for _, v := range all {
 		parties := trace.Parties(v.Found)
 		var candidates []linked
 		for _, a := range parties {
 			candidates = append(candidates, about[a]...)
+			if kind, ok := lastingCause[v.Kind]; ok {
+				candidates = append(candidates, lasting[ofClient{a.Client, kind}]...)
+			}
 		}
 		if v.check == checks.Liveness { // those who wait have nothing to do with the key that blocks them
 			candidates = append(candidates, blockersOf(trace, v, blocking)...)
@@ -223,6 +233,9 @@ func linkEffects(trace *attribution.Trace, results []checker.Result) {
 		for _, a := range parties {
 			if !slices.ContainsFunc(about[a], isSame) {
 				about[a] = append(about[a], v)
+			}
+			if key := (ofClient{a.Client, v.Kind}); len(lasting[key]) == 0 {
+				lasting[key] = []linked{v}
 			}
 		}
 		if v.check != checks.Liveness && checks.Suspicion(v.check, v.Kind) && checks.Predicts(v.Kind, checks.Liveness) {

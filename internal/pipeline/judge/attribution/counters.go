@@ -22,7 +22,6 @@ type reading struct{ value, at int64 }
 
 func (t *Trace) indexCounters() (index counterIndex) {
 	last, highest := map[facts.Place]reading{}, map[facts.Place]int64{}
-	lastLoss := map[facts.Place]int64{}
 	for i := range t.History.Events {
 		e := &t.History.Events[i]
 		s := e.Server
@@ -30,9 +29,6 @@ func (t *Trace) indexCounters() (index counterIndex) {
 			continue
 		}
 		p := facts.Place{Node: s.Node, Key: s.Key}
-		if s.Cmd == history.Lostkeys {
-			lastLoss[p] = e.T
-		}
 		before, isKnown := last[p]
 		if s.Owner != "" || s.Value == "" && !isKnown {
 			continue
@@ -41,11 +37,6 @@ func (t *Trace) indexCounters() (index counterIndex) {
 		index.isTraced = true
 		if value == before.value && isKnown && facts.IsError(s.Reply) {
 			// A refused command has read nothing. While a cluster is down, the trace repeats the value from before.
-			continue
-		}
-		// A fault that a script triggers is recorded before the script's other keys, at the same instant.
-		if lostAt, wasLost := lastLoss[p]; wasLost && lostAt == e.T && s.Client != "" {
-			index.resets, last[p] = append(index.resets, i), reading{0, e.T}
 			continue
 		}
 		fellBack := value < before.value && (s.Cmd == history.Lostkeys || t.wasReset(s.Node, before.at, e.T))

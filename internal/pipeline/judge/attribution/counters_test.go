@@ -46,16 +46,3 @@ func TestCounterThatFallsBack(t *testing.T) {
 		}
 	}
 }
-
-func TestCounterThatIsLostAtItsOwnCommand(t *testing.T) {
-	loss := history.Event{T: 1e9, Server: &history.Server{Node: "n1", Cmd: history.Lostkeys, Key: "fence", PTTL: -2}}
-	for drawnAt, wantsResets := range map[int64]int{1: 1, 2: 0} {
-		h := &history.History{
-			Header: history.Header{World: "sim", Topology: "single", TTL: 10 * time.Second, Traced: true},
-			Events: []history.Event{loss, counted(drawnAt, "n1", "1", "1"), counted(5, "n1", "1", "1")},
-		}
-		if got := New(facts.Gather(h)).counters.resets; len(got) != wantsResets {
-			t.Errorf("drawn at %ds: the server is blamed at the events %v, want %d of them", drawnAt, got, wantsResets)
-		}
-	}
-}

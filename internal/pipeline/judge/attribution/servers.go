@@ -168,7 +168,9 @@ func (t *Trace) admitted(a, b *facts.Acquisition) Evidence {
 		for _, vote := range votes {
 			cast := t.castOf(rival, vote)
 			x := t.absenceOn(holder, cast.Node, cast.Index+1)
-			if x.byServerAt(cast.T) && !t.hadLeft(holder, cast.Index) {
+			// Before the holder's acquire, a token that it reuses belongs to an earlier hold.
+			hadCome := t.outermost(holder).InvokeIndex < cast.Index
+			if x.byServerAt(cast.T) && hadCome && !t.hadLeft(holder, cast.Index) {
 				own, spare = own-1, min(spare, x.due-cast.T)
 				if victim == nil || victim == holder {
 					victim, freed = holder, append(freed, x)
@@ -210,10 +212,18 @@ func (t *Trace) grantOf(a *facts.Acquisition) int {
 }
 
 // castOf returns the event at which a node gave a vote. A client may find its token from an earlier call, on a
-// promoted node for example, and take the lock by renewing it.
+// promoted node for example, and take the lock by renewing it or only by reading it.
 func (t *Trace) castOf(a *facts.Acquisition, vote *stay) *facts.Touch {
-	if set := t.lastSet(vote, a.DoneIndex); set.Node == vote.stored.Node && set.Index > vote.stored.Index {
+	set := t.lastSet(vote, a.DoneIndex)
+	if set.Node == vote.stored.Node && set.Index > max(vote.stored.Index, a.InvokeIndex) {
 		return set
+	}
+	if vote.stored.Client != a.Client || vote.stored.Index < a.InvokeIndex {
+		for _, s := range slices.Backward(t.Keys.During(a)) {
+			if s.Place == vote.stored.Place && facts.Carries(s.Owner, vote.token) {
+				return s
+			}
+		}
 	}
 	return vote.stored
 }

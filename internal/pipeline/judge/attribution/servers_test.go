@@ -75,3 +75,31 @@ func TestFailoverToANodeThatOnceHadTheToken(t *testing.T) {
 		t.Errorf("got %+v, want the failover as the cause", e)
 	}
 }
+
+// c2 reuses its token. The promoted n2 still has it from an earlier hold, and lacks c1's key, so c2 only reads it.
+func TestFailoverToANodeThatStillHasTheRivalsToken(t *testing.T) {
+	command := func(at int64, node, client, cmd, owner string, pttl int64) history.Event {
+		return history.Event{T: at, Server: &history.Server{
+			Node: node, Clock: at, Client: client, Cmd: cmd, Key: "lock", Reply: "1", Owner: owner, PTTL: pttl,
+		}}
+	}
+	takeover := func(id int, at int64, from, to string) history.Event {
+		return history.Event{T: at, Nemesis: &history.Nemesis{
+			ID: id, Fault: failover, Phase: history.Start, On: []string{from, to},
+		}}
+	}
+	trace := New(facts.Gather(&history.History{
+		Header: history.Header{World: "sim", Topology: "replicated", Nodes: 2, TTL: 10 * time.Second},
+		Events: slices.Concat(
+			acquired(1, "c2", 1, command(1e9, "n2", "c2", "EVAL", "c2#1", 10000)),
+			[]history.Event{command(2e9, "n1", "", history.Promoted, "c2#1", 9000), takeover(1, 2e9, "n2", "n1")},
+			[]history.Event{command(2.5e9, "n1", "c2", "DEL", "", -2)},
+			acquired(3, "c1", 2, command(3e9, "n1", "c1", "EVAL", "c1#1", 10000)),
+			[]history.Event{command(4e9, "n2", "", history.Promoted, "c2#1", 7000), takeover(2, 4e9, "n1", "n2")},
+			acquired(5, "c2", 3, command(5e9, "n2", "c2", "EVAL", "c2#1", 6000))),
+	}))
+	const want = "after a failover, n2 did not have c1's key at 5.00s"
+	if e := trace.overlap(trace.Holds()[1:]); !e.Proves() || e.Acts[0].What != want {
+		t.Errorf("got %+v, want %q", e, want)
+	}
+}
