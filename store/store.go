@@ -79,6 +79,8 @@ type Job struct {
 	Sites bool   `json:"sites,omitempty"`
 	// Unchecked skips the checks, for a search that needs only the history. Such a job is never stored.
 	Unchecked bool `json:"unchecked,omitempty"`
+	// Unconfirmed skips the runs that test suspicions, for a search that screens many jobs. Such a job is never stored.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// WallLimit is the wall-clock timeout of a simulated run. Zero means the default.
 	WallLimit time.Duration `json:"wall_limit_ns,omitempty"`
 	// Habits lists, one per line, the suspicions that the lock raises without any fault. They have

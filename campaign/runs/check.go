@@ -20,7 +20,7 @@ import (
 // assess returns the confirmed verdict of a job's result. Live and stored runs both get it here.
 func (k Kit) assess(ctx context.Context, cfg play.Config, lock impl.Spec, j store.Job, res *play.Result) reports.Run {
 	confirm := judge.Unconfirmed
-	if k.Settle != nil {
+	if k.Settle != nil && !j.Unconfirmed {
 		confirm = func(run reports.Run, h *history.History) reports.Run {
 			return k.Settle(ctx, k, cfg.Scenario, lock, j, run, h)
 		}

@@ -249,14 +249,3 @@ func (r *recording) primaryAt(t int64) string {
 	}
 	return ""
 }
-
-// cutAfter returns the run up to the end of a violation.
-func (r *recording) cutAfter(v checker.Found) *scenarios.Scenario {
-	end := r.incidentOf(v).to + r.ttls(0.5)
-	s := *r.scenario
-	s.Length = r.span(end)
-	s.Nemesis = slices.DeleteFunc(slices.Clone(s.Nemesis), func(step nemesis.Step) bool {
-		return step.When.At.Of(r.History.Header.TTL).Nanoseconds() > end
-	})
-	return &s
-}

@@ -6,15 +6,13 @@
 //	long run    c3 acquires at 21.4 TTL; n2 is cut off from 20.9 to 22.5, and killed at 21.5
 //	restaged    c1 acquires at 0;        n2 is cut off from 0 to 1.1,     and killed at 0.1
 //
-// If that fails, a few of the run's faults at a time are tried at random moments. Only then are faults removed from
-// the long run, whose remainder is restaged in turn. Every candidate runs in the simulator, also if the long run was
-// on real servers.
+// If that fails, a few of the faults at a time are tried at other moments. Every candidate runs in the simulator,
+// also if the long run was on real servers.
 package shrink
 
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -44,12 +42,9 @@ const (
 	incidentsPerRun = 3
 	// longestRestaged is the length, in TTLs, beyond which restaging saves little.
 	longestRestaged = 10
-	// recombinations is how many random sets of faults are tried, if no restaged incident has shown the cause.
-	recombinations = 240
-	// maxRuns limits the runs for one cause, and maxCost the sum of their [judge.Run.Cost]: a long run whose
-	// suspicions must be confirmed costs as much as a hundred short ones.
-	maxRuns = 400
-	maxCost = 500_000
+	// maxRuns limits the runs for one cause, and maxCost the sum of their [judge.Run.Cost].
+	maxRuns = 1200
+	maxCost = 1_000_000
 	// maxServerRuns replaces maxRuns for a topology that starts server programs for each run, such as Sentinel.
 	maxServerRuns = 30
 )
@@ -65,6 +60,9 @@ func Cause(ctx context.Context, runner runs.Runner, key string, from []Source) (
 	if all := s.violationsIn(first.Run); len(all) > 0 {
 		s.kind = all[0].Kind
 	}
+	for _, c := range judge.IncidentsOf(first.Run) {
+		s.confirmed = append(s.confirmed, c.Key)
+	}
 	var recordings []*recording
 	for _, source := range from {
 		rec, err := load(ctx, runner.Kit, source)
@@ -77,14 +75,7 @@ func Cause(ctx context.Context, runner runs.Runner, key string, from []Source) (
 			break
 		}
 	}
-	for _, rec := range recordings {
-		s.recombine(rec, recombinations/len(recordings))
-	}
-	if !cluster.World(first.Job.World).Real() { // only the simulator repeats a long run
-		for _, rec := range recordings {
-			s.reduceLongRun(rec)
-		}
-	}
+	s.recombine(recordings)
 	return s.result(first), s.job
 }
 
@@ -111,6 +102,8 @@ type shrinker struct {
 	// kind is that of the violation that represents the cause. A scenario must show it, not only a milder effect.
 	kind string
 	job  store.Job
+	// confirmed has the keys of all causes in the first source.
+	confirmed []string
 
 	runs, runLimit, cost int
 	best                 *candidate
@@ -145,7 +138,29 @@ func (s *shrinker) violationsIn(run judge.Run) []checker.Found {
 
 // execute runs a candidate, and reports whether it shows the cause.
 func (s *shrinker) execute(c candidate, withHistory bool) (res runs.Result, shows bool) {
-	j := s.job
+	screening := s.job
+	screening.Unconfirmed = true
+	res, ok := s.run(screening, c, withHistory)
+	if !ok || !s.mayShow(res.Run) {
+		return res, false
+	}
+	needsConfirmation := func(r checker.Result) bool { return judge.NeedsConfirmation(r, res.Expected) }
+	if slices.ContainsFunc(res.Checks, needsConfirmation) {
+		res, ok = s.run(s.job, c, withHistory)
+	}
+	return res, ok && len(s.violationsIn(res.Run)) > 0
+}
+
+// mayShow reports whether a run whose suspicions are untested can show the cause. Testing them costs ten times as
+// much as the run. A violation may seem to be the effect of a suspicion that would be dismissed.
+func (s *shrinker) mayShow(run judge.Run) bool {
+	return slices.ContainsFunc(judge.IncidentsOf(run), func(c judge.Incidents) bool {
+		isOfKind := func(v checker.Found) bool { return v.Kind == s.kind }
+		return c.Key == s.key || !slices.Contains(s.confirmed, c.Key) && slices.ContainsFunc(c.Violations, isOfKind)
+	})
+}
+
+func (s *shrinker) run(j store.Job, c candidate, withHistory bool) (res runs.Result, ok bool) {
 	plan, err := planjson.Encode(c.scenario)
 	if err != nil || s.ctx.Err() != nil {
 		return res, false
@@ -159,7 +174,7 @@ func (s *shrinker) execute(c candidate, withHistory bool) (res runs.Result, show
 	if why, unjudged := judge.NotJudged(res.Run); unjudged && len(c.scenario.Nemesis) == 0 {
 		s.unsupported = why
 	}
-	return res, res.Error == "" && len(s.violationsIn(res.Run)) > 0
+	return res, res.Error == ""
 }
 
 // try returns a scenario with the first of the seeds that shows the cause.
@@ -198,41 +213,6 @@ func (s *shrinker) restage(rec *recording) {
 			}
 		}
 	}
-}
-
-// recombine tries a few of a recording's faults at a time, at the start of a short run. It is for an incident that
-// depends on state from long before, such as a client that an earlier fault has left stuck.
-func (s *shrinker) recombine(rec *recording, attempts int) {
-	violations := s.violationsIn(rec.run)
-	if len(violations) == 0 || len(rec.injected) == 0 {
-		return
-	}
-	rng := rand.New(rand.NewPCG(rec.run.Seed, 0))
-	for attempt := 0; attempt < attempts && !s.isDone(); attempt++ {
-		if c, ok := s.try(rec.recombined(violations[0], rng), 1); ok {
-			s.offer(s.simplify(s.removeFaults(c, 2, 3)))
-		}
-	}
-}
-
-// reduceLongRun removes faults from a long run with its own seed, and restages what is left.
-func (s *shrinker) reduceLongRun(rec *recording) {
-	violations := s.violationsIn(rec.run)
-	if s.isDone() || len(violations) == 0 {
-		return
-	}
-	c, ok := s.try(rec.cutAfter(violations[0]), rec.run.Seed)
-	if !ok {
-		c, ok = s.try(rec.scenario, rec.run.Seed)
-	}
-	if !ok {
-		return
-	}
-	c = s.removeFaults(c)
-	if res, shows := s.execute(c, true); shows && res.Recorded != nil {
-		s.restage(newRecording(c.scenario, res.Run, res.Recorded))
-	}
-	s.offer(c) // a restaged scenario of the same size is shorter
 }
 
 // removeFaults is delta debugging: it removes ever smaller groups of faults, until no single one can go. Removing a
@@ -286,7 +266,7 @@ func (s *shrinker) result(first Source) judge.Shrunk {
 		shrunk.Reason = "the simulator cannot run it: " + judge.FirstLine(s.unsupported)
 		return shrunk
 	case s.best == nil:
-		shrunk.Reason = fmt.Sprintf("it did not show in the simulator, in %d attempts", s.runs)
+		shrunk.Reason = fmt.Sprintf("no short run showed it in the simulator, in %d attempts", s.runs)
 		return shrunk
 	}
 	scenario := *s.best.scenario

@@ -30,8 +30,9 @@ func longRun(t *testing.T, lock impl.Spec, seed uint64) (runs.Runner, Source) {
 }
 
 func TestEveryCauseShrinksToThreeFaults(t *testing.T) {
-	for _, lock := range []impl.Spec{own.Basic(), own.Redlock()} {
-		runner, source := longRun(t, lock, 1)
+	// The last run has a stall that begins between two holds, which no restaged incident repeats.
+	for seed, lock := range map[uint64]impl.Spec{1: own.Redlock(), 2: own.Basic(), 42000001: own.Basic()} {
+		runner, source := longRun(t, lock, seed)
 		for _, cause := range judge.IncidentsOf(source.Run) {
 			shrunk, replay := Cause(t.Context(), runner, cause.Key, []Source{source})
 			s, err := scenarios.Parse("shrunk.yaml", []byte(shrunk.Scenario))
@@ -52,7 +53,7 @@ func TestEveryCauseShrinksToThreeFaults(t *testing.T) {
 func TestACauseThatTheSimulatorDoesNotShow(t *testing.T) {
 	runner, source := longRun(t, own.Basic(), 1)
 	shrunk, _ := Cause(t.Context(), runner, "only-on-real-servers", []Source{source})
-	if shrunk.Scenario != "" || !strings.Contains(shrunk.Reason, "did not show in the simulator") {
+	if shrunk.Scenario != "" || !strings.Contains(shrunk.Reason, "no short run showed it") {
 		t.Errorf("the result is %+v", shrunk)
 	}
 
