@@ -37,9 +37,9 @@ func (s script) trigger(at placement) nemesis.Trigger {
 		return calm.vote.trigger
 	case afterVote:
 		precedesGrant := calm.vote != nil && calm.granted-calm.vote.at > sameMoment
-		// A reply that a cut-off holds back is still on its node, and would die with it.
-		isHeldBack := slices.ContainsFunc(s.faults, func(f sizedFault) bool { return f.holdsBackReply(atVote) })
-		if precedesGrant && !isHeldBack && !s.portable {
+		// A late reply still arrives: if only the process has died, its machine retransmits it.
+		isReplyLate := slices.ContainsFunc(s.faults, func(f sizedFault) bool { return f.point == atVote })
+		if (precedesGrant || isReplyLate) && !s.portable {
 			return after(calm.vote.trigger, time.Millisecond)
 		}
 	case beforeRenewal:
@@ -159,7 +159,7 @@ func (s script) failover(f sizedFault) nemesis.Plan {
 		{When: when, Fault: nemesis.Failover{}},
 	}
 	if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {
-		outage := cut("clients", []string{"nodes"}, cluster.Reset)
+		outage := cut("clients", replicas, cluster.Reset)
 		steps = append(steps, nemesis.Step{When: when, Fault: outage, For: span(down)})
 	}
 	return steps

@@ -66,10 +66,6 @@ const (
 	resets              // calls fail at once
 )
 
-func (at placement) holdsBackReply(to point) bool {
-	return at.fault == FaultCutOff && at.cut == holdsBack && at.point == to
-}
-
 // plan is a set-up with faults of different kinds.
 type plan struct {
 	setup      setup
@@ -184,9 +180,6 @@ func plansOf(su setup, n int, b Bounds, calm *timeline, d deployment) []plan {
 func isCompatible(su setup, chosen []placement, at placement) bool {
 	if at.phase > 0 {
 		return !slices.ContainsFunc(chosen, func(other placement) bool { return other.phase > 0 })
-	}
-	if at.fault == FaultFailover && at.point == afterRenewal { // the reply would die with the primary
-		return !slices.ContainsFunc(chosen, func(other placement) bool { return other.holdsBackReply(atRenewal) })
 	}
 	if at.point != atVote {
 		return true

@@ -76,7 +76,7 @@ func (e *explorer) startFaults(m moment) {
 		next.reset(pauseClock)
 		e.visit(next)
 	}
-	if next := m; e.CutOff > 0 && !m.isReplyLastCopy && e.spend(&next, cutOff) {
+	if next := m; e.CutOff > 0 && e.spend(&next, cutOff) {
 		next.isCutOff = true
 		next.reset(cutClock)
 		e.visit(next)
@@ -110,10 +110,6 @@ func (e *explorer) stepClocks(m moment) {
 func (e *explorer) takeDown(m moment) {
 	m.reset(outageClock)
 	for group := range m.groups(e.Outage.Nodes) {
-		m.isReplyLastCopy = m.holder == awaitingVote && group[len(group)-1] == m.granted-1
-		if m.isReplyLastCopy && m.isCutOff {
-			continue
-		}
 		keeps, loses := m, m
 		for _, i := range group {
 			keeps.votes[i].isDown = true

@@ -39,7 +39,7 @@ func (m moment) enter(t thread, p phase) moment {
 		m.slow = noThread
 	}
 	if t == mainThread {
-		m.holder, m.isReplyLastCopy = p, false
+		m.holder = p
 		m.reset(holderClock)
 	} else {
 		m.renewer = p

@@ -75,9 +75,6 @@ type state struct {
 	granted, refused int
 	// slow is the thread whose message is late, if there is one.
 	slow thread
-	// isReplyLastCopy reports whether the node of the awaited vote has gone down. A cut delays a reply only
-	// because TCP sends it again, so it would lose this one, and the attempt would fail.
-	isReplyLastCopy bool
 
 	isPaused, isCutOff bool
 	used               fault

@@ -27,7 +27,7 @@ func TestLongestSafeWork(t *testing.T) {
 		{"a cut holds the grant back", "basic", Bounds{CutOff: 2 * s}, 8 * s, Answer{1, 1}},
 		{"but only until the timeout", "basic", Bounds{CutOff: 7 * s}, 5 * s, Answer{1, 1}},
 		{"a failover loses the key", "basic", Bounds{Outage: Outage{1, 3 * s, 20 * ms}}, 3 * s, Answer{1, 1}},
-		{"a dead node cannot resend a reply", "basic", Bounds{CutOff: 2 * s, Outage: amnesia}, 3 * s, Answer{1, 1}},
+		{"a reply outlives its node", "basic", Bounds{CutOff: 2 * s, Outage: amnesia}, s, Answer{2, 2}},
 		{"a durable key survives", "basic", Bounds{Outage: Outage{Nodes: 1}}, 10 * s, Answer{0, 0}},
 		{"the resource refuses the old token", "basic+fence", Bounds{Pause: 4 * s}, 6 * s, Answer{1, Safe}},
 		{"a lost counter repeats the token", "basic+fence", Bounds{Outage: amnesia}, 3 * s, Answer{1, 1}},
