@@ -104,3 +104,22 @@ func describe(a *bounds.Answer) string {
 	}
 	return fmt.Sprintf("%s %q", a.Witness.Setup, a.Witness.Steps)
 }
+
+// redsync waits up to 5 s for a silent minority, so that little of a short lease is left.
+func TestHarmAfterALongSilence(t *testing.T) {
+	for text, harm := range map[string]bounds.Harm{
+		// The minority refuses just in time for the holder to check its lease, and to pause before its write.
+		"{ttl: 4.2s, work: 1s, pause: 340ms}": bounds.LostUpdate,
+		// The minority falls silent when the holder asks again. Its late clean-up and the step each take one vote.
+		"{ttl: 6.1s, nodes: 4, work: 2s, clock-step: {by: 2.5s}, late-message: 7.4s}": bounds.TwoHolders,
+		"{ttl: 4s, nodes: 4, work: 1s, clock-step: {by: 2s}, late-message: 7.4s}":     bounds.TwoHolders,
+	} {
+		b, err := bounds.Parse("bounds.yaml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := search(t, question{"redsync", b}).Answer(harm); got.Verdict != bounds.Unsafe {
+			t.Errorf("%s: %s: %s", text, harm, describe(got))
+		}
+	}
+}

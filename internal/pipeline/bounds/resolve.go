@@ -51,14 +51,15 @@ func (s *Search) longestSilence(ctx context.Context, sc script) (time.Duration, 
 		sc.silence = d
 		return sc
 	}
-	if o := s.observe(ctx, withSilence(0)); o.err != nil || o.granted > 0 && o.keptVote {
+	if o := s.observe(ctx, withSilence(0)); o.err != nil || o.survived() {
 		return 0, o.err
 	}
 	return s.longestSurvived(ctx, sc.bounds.TTL, withSilence)
 }
 
 // longestSurvived bisects the longest disturbance of an acquire after which the holder is granted the
-// lock with its first vote. The range does not depend on a fault's bound, so the runs are reused.
+// lock with its first vote, and has time left to write. The range does not depend on a fault's bound,
+// so the runs are reused.
 func (s *Search) longestSurvived(
 	ctx context.Context, ttl time.Duration, with func(time.Duration) script,
 ) (time.Duration, error) {
@@ -68,14 +69,14 @@ func (s *Search) longestSurvived(
 		switch o := s.observe(ctx, with(middle)); {
 		case o.err != nil:
 			return 0, o.err
-		case o.granted > 0 && o.keptVote:
+		case o.survived():
 			survived = middle
 		default:
 			fatal = middle
 		}
 	}
 	// Other faults and clients change the latencies a little.
-	return max(survived-time.Millisecond, time.Millisecond), nil
+	return max(survived-2*time.Millisecond, time.Millisecond), nil
 }
 
 // resolve returns the script of a plan. It reports false if the plan adds nothing within these bounds.
@@ -103,6 +104,11 @@ func (s *Search) resolve(ctx context.Context, b Bounds, p plan) (sc script, ok b
 		}
 		sc.faults = append(sc.faults, f)
 	}
+	if p.setup == afterRefusal {
+		if sc.silentFrom, err = s.lastAttempt(ctx, sc); err != nil {
+			return sc, false, err
+		}
+	}
 	if p.setup != freeLock {
 		sc.faults[0].size, err = s.aimAtHold(ctx, sc)
 	}
@@ -116,11 +122,21 @@ func (s *Search) justInTime(ctx context.Context, sc script, f sizedFault) (time.
 		sc.faults = []sizedFault{{placement: f.placement, size: size}}
 		return sc
 	}
-	if o := s.observe(ctx, withSize(f.size)); o.err != nil || o.granted > 0 && o.keptVote {
+	if o := s.observe(ctx, withSize(f.size)); o.err != nil || o.survived() {
 		return 0, o.err
 	}
 	size, err := s.longestSurvived(ctx, sc.bounds.TTL, withSize)
 	return min(size, f.size), err
+}
+
+// lastAttempt returns a time just before the attempt that is granted, which a late clean-up has delayed.
+func (s *Search) lastAttempt(ctx context.Context, sc script) (time.Duration, error) {
+	sc.work, sc.faults = time.Millisecond, sc.faults[:1]
+	o := s.observe(ctx, sc)
+	if o.err != nil || o.vote == nil {
+		return 0, o.err
+	}
+	return o.vote.at.Truncate(time.Millisecond) - sameMoment, nil
 }
 
 // aimAtHold shortens the delay of a clean-up so that it arrives just after the grant. At its bound it

@@ -37,8 +37,10 @@ type script struct {
 	isFenced bool
 	// silence is how long the minority stays silent before it refuses the holder, or 0 for ever.
 	silence time.Duration
-	work    time.Duration
-	faults  []sizedFault
+	// silentFrom is when that silence begins after a refusal, or 0 if it never does.
+	silentFrom time.Duration
+	work       time.Duration
+	faults     []sizedFault
 	// calm is the set-up's run without faults. It is nil if there are no faults.
 	calm *timeline
 
@@ -198,17 +200,30 @@ func (s script) setupSteps() nemesis.Plan {
 	if s.isFenced {
 		steps = append(steps, s.unequalCounters()...)
 	}
+	return append(steps, s.silenceMinority()...)
+}
+
+// silenceMinority leaves the holder a bare majority, and makes it wait for the other nodes as long as it can.
+func (s script) silenceMinority() (steps nemesis.Plan) {
 	minority, when := nodeNames(s.quorum()+1, s.nodes), s.atAcquire()
-	steps = append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Drop), For: span(s.silence)})
-	if s.silence > 0 {
-		if refusal := span(s.silence + time.Microsecond); s.hasEarlierHold() {
-			when.After = refusal
-		} else {
-			when.At = refusal
+	if s.setup == afterRefusal {
+		// Errors keep the connections open, on which silence costs a longer timeout than on new ones.
+		refusal := nemesis.ErrorReply{Node: minority, Reply: "ERR unavailable"}
+		steps, when.At = nemesis.Plan{{Fault: refusal, For: span(s.silentFrom)}}, span(s.silentFrom)
+		if s.silentFrom == 0 {
+			return steps
 		}
-		steps = append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Reset)})
 	}
-	return steps
+	steps = append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Drop), For: span(s.silence)})
+	if s.silence == 0 {
+		return steps
+	}
+	if end := s.silence + time.Microsecond; s.hasEarlierHold() {
+		when.After = span(end)
+	} else {
+		when.At = span(s.silentFrom + end)
+	}
+	return append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Reset)})
 }
 
 // unequalCounters keeps each pivot out of one earlier hold. A fence fails only if two holders get the same

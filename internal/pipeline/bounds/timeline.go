@@ -251,6 +251,9 @@ func (r *timelineReader) readCommand(ev history.Event) {
 	}
 }
 
+// survived reports whether the holder was granted the lock with its first vote, and wrote.
+func (t *timeline) survived() bool { return t.wrote > 0 && t.keptVote }
+
 // shorterWork returns the amounts of work below the present one that may do more harm, because they end
 // just in time: before the holder gives up, or when its lease is oldest.
 func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
