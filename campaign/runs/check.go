@@ -22,6 +22,7 @@ func (k Kit) assess(ctx context.Context, cfg play.Config, lock impl.Spec, j stor
 	confirm := judge.Unconfirmed
 	if k.Settle != nil && !j.Unconfirmed {
 		confirm = func(run reports.Run, h *history.History) reports.Run {
+			k.confirmsRandom = h.Header.Random != ""
 			return k.Settle(ctx, k, cfg.Scenario, lock, j, run, h)
 		}
 	}

@@ -38,6 +38,8 @@ type Kit struct {
 	cost *int
 	// sites receives the call sites of a job that asks for them.
 	sites *map[int]int
+	// confirmsRandom is set for the confirmation runs of a random nemesis, whose scenarios have its faults as steps.
+	confirmsRandom bool
 
 	_ struct{} // named fields only
 }
@@ -72,8 +74,7 @@ func (k Kit) names() []string {
 // Configure returns the run configuration for a job, whose world writes its files to dir.
 func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
 	cfg, err := k.configure(fit(s, lock, j), lock, j, dir)
-	isRandom := s.Random != nil || j.TimeLimit > 0 // the scenario of a replay has its faults drawn already
-	if j.Auto || isRandom {
+	if j.Auto || s.Random != nil || k.confirmsRandom {
 		cfg.StopEarly = stopAtStorm
 	}
 	return cfg, err
