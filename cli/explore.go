@@ -108,7 +108,7 @@ func (x *exploration) run(cmd *cobra.Command, io streams, args []string) error {
 		_, err := io.out.Write(bounds.Example())
 		return err
 	}
-	x.Lock, x.Directed = io.deps.One(args[0]), true
+	x.Lock, x.Topology, x.Directed = io.deps.One(args[0]), cluster.Topology(x.topology), true
 	if cmd.Flags().Changed("within") {
 		b, err := x.loadBounds(cmd, io.deps)
 		if err != nil {
@@ -122,7 +122,7 @@ func (x *exploration) run(cmd *cobra.Command, io streams, args []string) error {
 	return exploreLock(cmd.Context(), io, *x)
 }
 
-// validateLock checks the lock and its deployment.
+// validateLock checks the lock, and that the flags of its deployment apply to it.
 func (x *exploration) validateLock(cmd *cobra.Command, d *dependencies) error {
 	e, ok := d.Find(x.Lock)
 	switch {
@@ -130,12 +130,7 @@ func (x *exploration) validateLock(cmd *cobra.Command, d *dependencies) error {
 		return d.unknownLock(x.Lock, d.Names, "holdfast list locks")
 	case cmd.Flags().Changed("nodes") && !e.Quorum:
 		return usage("holdfast explore "+x.Lock, "--nodes applies only to quorum locks, and %s uses a single node", x.Lock)
-	}
-	if err := checkDeployment(cmd, x.topology, &x.Server, ""); err != nil {
-		return err
-	}
-	x.Topology = cluster.Topology(x.topology)
-	if x.topology != "" && e.Quorum {
+	case x.topology != "" && e.Quorum:
 		return usage("holdfast explore "+x.Lock, "--topology does not apply to %s, which needs independent nodes", x.Lock)
 	}
 	return nil
@@ -149,7 +144,8 @@ func (x *exploration) validate(cmd *cobra.Command, d *dependencies) error {
 	if cmd.Flags().Changed("png") {
 		return usage("holdfast explore "+x.Lock+" --within example --png region.png", "--png requires --within")
 	}
-	err := cmp.Or(x.validateLock(cmd, d), notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn)))
+	err := cmp.Or(x.validateLock(cmd, d), checkDeployment(cmd, x.topology, &x.Server, ""),
+		notZero(cmd, "ttl", "clients"), checkFailOn(cmd, string(x.FailOn)))
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,16 @@ func (x *exploration) loadBounds(cmd *cobra.Command, d *dependencies) (b bounds.
 			return b, usage(try, "--%s does not apply to a search with --within", name)
 		}
 	}
-	if err := cmp.Or(notEmpty(cmd, "within", "png"), notZero(cmd, "ttl"), x.validateLock(cmd, d)); err != nil {
+	err = cmp.Or(notEmpty(cmd, "within", "png", "topology", "server"), notStdout(cmd, "png"), notZero(cmd, "ttl"),
+		x.validateLock(cmd, d))
+	if err != nil {
+		return b, err
+	}
+	if x.topology != "" && !slices.Contains(topologyNames(), x.topology) { // Validate refuses the known ones
+		searchable := []string{string(cluster.Replicated), string(cluster.Sentinel)}
+		return b, unknownWord("topology", x.topology, searchable, try)
+	}
+	if err := checkServers(x.topology, &x.Server, "", try); err != nil {
 		return b, err
 	}
 	if formats := []string{"text", "json"}; !slices.Contains(formats, x.format) {
@@ -51,7 +60,7 @@ func (x *exploration) loadBounds(cmd *cobra.Command, d *dependencies) (b bounds.
 	if b, err = bounds.Load(x.within.file); err != nil {
 		return b, usage("holdfast explore --print-bounds", "%v", err)
 	}
-	b.TTL, b.Topology = cmp.Or(x.TTL, b.TTL), cmp.Or(cluster.Topology(x.topology), b.Topology)
+	b.TTL, b.Topology = cmp.Or(x.TTL, b.TTL), cmp.Or(x.Topology, b.Topology)
 	if flags.Changed("nodes") {
 		b.Nodes = x.Nodes
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
@@ -24,5 +25,18 @@ func TestExplorePrintsTheExampleBounds(t *testing.T) {
 	r := invoke(t, "explore", "--print-bounds").want(t, 0)
 	if _, err := bounds.Parse("bounds.yaml", []byte(r.out)); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestExploreWithinNamesTheWayOut(t *testing.T) {
+	for line, want := range map[string]string{
+		"basic --topology=single":   "omit the topology",
+		"basic --topology=sentinal": `did you mean "sentinel"`,
+		"redlock --topology=single": "--topology does not apply to redlock",
+		"basic -o -":                "--format json",
+		"basic --png -":             "name a file",
+	} {
+		r := invoke(t, strings.Fields("explore --within example --out= "+line)...).want(t, exitUsage, want)
+		r.lacks(t, "cluster")
 	}
 }

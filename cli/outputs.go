@@ -55,6 +55,15 @@ func writableIn(flag, path string) error {
 	return writable(flag, path)
 }
 
+// notStdout rejects "-" as an output file. Other programs take it for stdout, which has the printed result here.
+func notStdout(cmd *cobra.Command, flag string) error {
+	if cmd.Flags().Lookup(flag).Value.String() != "-" {
+		return nil
+	}
+	return usage(cmd.CommandPath()+" --help",
+		"--%s does not write to stdout: name a file, or use --format to choose what is printed", flag)
+}
+
 // rejectIfInput returns a usage error if an output file is also one of the command's inputs.
 func rejectIfInput(cmd *cobra.Command, flag, path string, read ...string) error {
 	if !isAmong(path, read) {

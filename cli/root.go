@@ -227,7 +227,11 @@ func flagError(cmd *cobra.Command, err error) error {
 		return usage(try, "--%s %q is not %s", f.Name, invalid.GetValue(), describeFlagType(f.Value.Type()))
 	}
 	if short, ok := strings.CutPrefix(err.Error(), "unknown shorthand flag: "); ok {
-		return usage(try, "there is no flag %s; long flags start with two dashes", strings.Fields(short)[len(strings.Fields(short))-1])
+		flag := short[strings.LastIndex(short, " ")+1:]
+		if flag == "-o" && cmd.Flags().Lookup("format") != nil {
+			return usage(try, "there is no flag -o; the result goes to stdout, and --format json prints it as JSON")
+		}
+		return usage(try, "there is no flag %s; long flags start with two dashes", flag)
 	}
 	if !unknown {
 		return usage(try, "%v", err)

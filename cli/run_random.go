@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -94,7 +95,7 @@ func parseSpan(value string) nemesis.Span {
 // settings validates the flags, and returns the settings that replace those of the scenario.
 func (f *randomFlags) settings(cmd *cobra.Command) (scenarios.Random, error) {
 	r := scenarios.Random{Interval: parseSpan(f.interval), TimeLimit: parseSpan(f.timeLimit)}
-	if err := notEmpty(cmd, randomFlagNames...); err != nil {
+	if err := cmp.Or(notEmpty(cmd, randomFlagNames...), notStdout(cmd, "output")); err != nil {
 		return r, err
 	}
 	for _, name := range f.families {

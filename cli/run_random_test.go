@@ -18,6 +18,7 @@ func TestRandomFlagsAreValidated(t *testing.T) {
 		"random-faults --time-limit 1000h":           "must be a time from 1s to 720h",
 		"random-faults --fail-on bugs":               `did you mean "bug"`,
 		"random-faults --lock basic --shard 1/3":     "too few for 3 shards",
+		"random-faults --time-limit 1s -o -":         "name a file",
 		"random-faults calm":                         "run them separately",
 		"calm --time-limit 1m":                       "--time-limit is for random faults",
 		"random-faults --time-limit 720h --seeds 24": "at most 1000000 at a time",

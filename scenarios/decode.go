@@ -168,12 +168,25 @@ func (d *decoder) decodeText(path string, n ast.Node, into encoding.TextUnmarsha
 		s, ok = n.GetToken().Value, true
 	}
 	if !ok {
-		d.fail(path, "expected a duration such as 1.5ttl or 300ms, got %s", describe(n))
+		d.fail(path, "expected %s, got %s", describeText(into), describe(n))
 		return
 	}
 	if err := into.UnmarshalText([]byte(s)); err != nil {
 		d.fail(path, "%v", err)
 	}
+}
+
+// describeText describes the values of a type that is decoded from text.
+func describeText(into encoding.TextUnmarshaler) string {
+	switch into.(type) {
+	case *nemesis.Span:
+		return "a duration such as 1.5ttl or 300ms"
+	case *yamlfile.Percent:
+		return "a percentage such as 20%"
+	case *LockRetries:
+		return "a number of retries"
+	}
+	return "a duration such as 500ms or 10s"
 }
 
 func (d *decoder) decodeScalar(path string, n ast.Node, v reflect.Value) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/options"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -49,7 +50,7 @@ type Application struct {
 }
 
 // testSection is the YAML form of [Application].
-type testSection = options.Section[duration]
+type testSection = options.Section[yamlfile.Duration]
 
 // ReadApplication reads the options of holdfast test from a suite file. It returns nil if the
 // file has none. A command that is one string is a shell command.

@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/family"
 	"github.com/holdfast-io/holdfast/internal/files/infile"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -33,44 +34,31 @@ var compiled = scenarios.CompiledSchema(schemaURL, schema)
 
 // document is the YAML form of a [Suite].
 type document struct {
-	Name     string      `yaml:"name"`
-	Baseline string      `yaml:"baseline"`
-	On       string      `yaml:"on" words:"sim,process"`
-	Seed     int         `yaml:"seed"`
-	Seeds    int         `yaml:"seeds"`
-	TTL      duration    `yaml:"ttl"`
-	Runs     []item      `yaml:"runs"`
-	Test     testSection `yaml:"test"`
+	Name     string            `yaml:"name"`
+	Baseline string            `yaml:"baseline"`
+	On       string            `yaml:"on" words:"sim,process"`
+	Seed     int               `yaml:"seed"`
+	Seeds    int               `yaml:"seeds"`
+	TTL      yamlfile.Duration `yaml:"ttl"`
+	Runs     []item            `yaml:"runs"`
+	Test     testSection       `yaml:"test"`
 }
 
 // item is the YAML form of an [Entry].
 type item struct {
-	Locks     []string `yaml:"locks"`
-	Scenarios []string `yaml:"scenarios"`
-	Topology  string   `yaml:"topology" words:"single,replicated,independent,sentinel,cluster"`
-	Seed      int      `yaml:"seed"`
-	Seeds     int      `yaml:"seeds"`
-	TTL       duration `yaml:"ttl"`
+	Locks     []string          `yaml:"locks"`
+	Scenarios []string          `yaml:"scenarios"`
+	Topology  string            `yaml:"topology" words:"single,replicated,independent,sentinel,cluster"`
+	Seed      int               `yaml:"seed"`
+	Seeds     int               `yaml:"seeds"`
+	TTL       yamlfile.Duration `yaml:"ttl"`
 
-	Nemesis         []string     `yaml:"nemesis"`
-	NemesisInterval nemesis.Span `yaml:"nemesis-interval"`
-	TimeLimit       duration     `yaml:"time-limit"`
+	Nemesis         []string          `yaml:"nemesis"`
+	NemesisInterval nemesis.Span      `yaml:"nemesis-interval"`
+	TimeLimit       yamlfile.Duration `yaml:"time-limit"`
 
-	Within string     `yaml:"within"`
-	Margin percentage `yaml:"margin"`
-}
-
-// duration is written 500ms, 10s or 2m.
-type duration time.Duration
-
-// UnmarshalText reads a duration from a suite file.
-func (d *duration) UnmarshalText(b []byte) error {
-	v, err := time.ParseDuration(string(b))
-	if err != nil {
-		return fmt.Errorf("%q is not a duration: write 500ms, 10s or 2m", b)
-	}
-	*d = duration(v)
-	return nil
+	Within string           `yaml:"within"`
+	Margin yamlfile.Percent `yaml:"margin"`
 }
 
 // The limits of a TTL. Below the minimum, network latency decides the run. The maximum bounds a
@@ -200,7 +188,7 @@ func itemPath(p *scenarios.Places, list string, i int) string {
 }
 
 // checkNumbers validates the fields that the document and its entries have in common.
-func checkNumbers(p *scenarios.Places, at string, seed, seeds int, ttl duration) {
+func checkNumbers(p *scenarios.Places, at string, seed, seeds int, ttl yamlfile.Duration) {
 	if p.Has(at+"/seed") && seed < 0 {
 		p.Fail(at+"/seed", "a seed is a whole number from 0 up")
 	}

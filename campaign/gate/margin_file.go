@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
@@ -19,20 +17,6 @@ import (
 
 // The range of a margin, in percent. A negative margin keeps a lock that is known to be unsafe from getting worse.
 const leastMargin, mostMargin = -90, 1000
-
-// percentage is written 20%.
-type percentage float64
-
-// UnmarshalText reads a percentage from a suite file.
-func (p *percentage) UnmarshalText(b []byte) error {
-	digits, hasSign := strings.CutSuffix(string(b), "%")
-	value, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
-	if err != nil || !hasSign {
-		return fmt.Errorf("%q is not a percentage: write a value such as 20%%", b)
-	}
-	*p = percentage(value)
-	return nil
-}
 
 // boundsPath returns the name of the built-in bounds unchanged, and resolves a path relative to the suite file.
 func boundsPath(path, name string) string {

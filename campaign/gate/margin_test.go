@@ -227,6 +227,9 @@ func TestErrorsOfAMarginHaveTheirLine(t *testing.T) {
 	for _, c := range []struct{ bounds, keys, want string }{
 		{teamBounds, "margin: 20%", "a margin needs bounds"},
 		{teamBounds, "within: team.yaml, margin: 0.2", "is not a percentage"},
+		{teamBounds, "within: team.yaml, margin: ", "expected a percentage such as 20%, got nothing"},
+		{teamBounds, "within: team.yaml, ttl: ", "expected a duration such as 500ms or 10s, got nothing"},
+		{teamBounds, "within: team.yaml, topology: single", "omit the topology"},
 		{teamBounds, "within: team.yaml, margin: -100%", "from -90% to 1000%"},
 		{teamBounds, "within: team.yaml, margin: NaN%", "from -90% to 1000%"},
 		{"work: 1h\n", "within: team.yaml, margin: 20%", "the margin is out of range for"},

@@ -6,11 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/files/yamlfile"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -48,57 +47,32 @@ func Default() Bounds {
 	}
 }
 
-// document is the file representation of [Bounds].
+// document is the file representation of [Bounds]. It has no spans, because no bound grows with the TTL.
 type document struct {
-	TTL       duration `yaml:"ttl"`
-	Work      duration `yaml:"work"`
-	Nodes     int      `yaml:"nodes"`
-	Topology  string   `yaml:"topology" words:"replicated,sentinel"`
-	Resource  string   `yaml:"resource" words:"guarded,plain"`
-	ClockRate percent  `yaml:"clock-rate"`
-	AtOnce    int      `yaml:"at-once"`
-	Pause     duration `yaml:"pause"`
+	TTL       yamlfile.Duration `yaml:"ttl"`
+	Work      yamlfile.Duration `yaml:"work"`
+	Nodes     int               `yaml:"nodes"`
+	Topology  string            `yaml:"topology" words:"replicated,sentinel"`
+	Resource  string            `yaml:"resource" words:"guarded,plain"`
+	ClockRate yamlfile.Percent  `yaml:"clock-rate"`
+	AtOnce    int               `yaml:"at-once"`
+	Pause     yamlfile.Duration `yaml:"pause"`
 	ClockStep struct {
-		By    duration `yaml:"by"`
-		Nodes int      `yaml:"nodes"`
+		By    yamlfile.Duration `yaml:"by"`
+		Nodes int               `yaml:"nodes"`
 	} `yaml:"clock-step"`
-	LateMessage duration `yaml:"late-message"`
-	CutOff      duration `yaml:"cut-off"`
+	LateMessage yamlfile.Duration `yaml:"late-message"`
+	CutOff      yamlfile.Duration `yaml:"cut-off"`
 	Crash       struct {
-		Nodes       int      `yaml:"nodes"`
-		AOF         string   `yaml:"aof" words:"always,everysec,none"`
-		DownAtLeast duration `yaml:"down-at-least"`
+		Nodes       int               `yaml:"nodes"`
+		AOF         string            `yaml:"aof" words:"always,everysec,none"`
+		DownAtLeast yamlfile.Duration `yaml:"down-at-least"`
 	} `yaml:"crash"`
 	Failover struct {
-		Lag         duration `yaml:"lag"`
-		DownAtLeast duration `yaml:"down-at-least"`
+		Lag         yamlfile.Duration `yaml:"lag"`
+		DownAtLeast yamlfile.Duration `yaml:"down-at-least"`
 	} `yaml:"failover"`
 	Harm []string `yaml:"harm"`
-}
-
-// duration has no unit "ttl", unlike a span of a scenario: the work and the faults do not grow with the TTL.
-type duration time.Duration
-
-func (d *duration) UnmarshalText(b []byte) error {
-	parsed, err := time.ParseDuration(string(b))
-	if err != nil {
-		return fmt.Errorf("%q is not a duration: use a value such as 300ms or 2s", b)
-	}
-	*d = duration(parsed.Round(time.Microsecond))
-	return nil
-}
-
-// percent is a fraction that is written as "0.1%".
-type percent float64
-
-func (p *percent) UnmarshalText(b []byte) error {
-	digits, hasSign := strings.CutSuffix(string(b), "%")
-	value, err := strconv.ParseFloat(digits, 64)
-	if err != nil || !hasSign {
-		return fmt.Errorf("%q is not a percentage: use a value such as 0.1%%", b)
-	}
-	*p = percent(value / 100)
-	return nil
 }
 
 // Load reads a bounds file, or returns the example for [ExampleName].
@@ -116,7 +90,7 @@ func Load(path string) (Bounds, error) {
 // Parse parses a bounds file. The error joins all problems, each a [*scenarios.Error] with its position.
 func Parse(file string, data []byte) (Bounds, error) {
 	b := Default()
-	doc := document{TTL: duration(b.TTL), Nodes: b.Nodes, Resource: b.Resource, AtOnce: b.AtOnce}
+	doc := document{TTL: yamlfile.Duration(b.TTL), Nodes: b.Nodes, Resource: b.Resource, AtOnce: b.AtOnce}
 	doc.ClockStep.Nodes, doc.Crash.Nodes = 1, 1
 	err := scenarios.ReadDocument(file, data, &doc, compiledSchema(), func(p *scenarios.Places) {
 		b = doc.bounds(p)
@@ -131,22 +105,22 @@ func Parse(file string, data []byte) (Bounds, error) {
 // bounds converts the document, and reports the faults that lack their size.
 func (f *document) bounds(p *scenarios.Places) Bounds {
 	b := Bounds{
-		TTL: time.Duration(f.TTL), Nodes: f.Nodes, Topology: cluster.Topology(f.Topology), Resource: f.Resource,
-		Work: time.Duration(f.Work), ClockRate: float64(f.ClockRate), AtOnce: f.AtOnce,
-		Pause: time.Duration(f.Pause), LateMessage: time.Duration(f.LateMessage), CutOff: time.Duration(f.CutOff),
-		Failover: Failover{Lag: time.Duration(f.Failover.Lag), DownAtLeast: time.Duration(f.Failover.DownAtLeast)},
+		TTL: rounded(f.TTL), Nodes: f.Nodes, Topology: cluster.Topology(f.Topology), Resource: f.Resource,
+		Work: rounded(f.Work), ClockRate: float64(f.ClockRate) / 100, AtOnce: f.AtOnce,
+		Pause: rounded(f.Pause), LateMessage: rounded(f.LateMessage), CutOff: rounded(f.CutOff),
+		Failover: Failover{Lag: rounded(f.Failover.Lag), DownAtLeast: rounded(f.Failover.DownAtLeast)},
 		Harms:    Default().Harms,
 	}
 	if p.Has("/clock-step") {
-		b.ClockStep = Step{By: time.Duration(f.ClockStep.By), Nodes: f.ClockStep.Nodes}
+		b.ClockStep = Step{By: rounded(f.ClockStep.By), Nodes: f.ClockStep.Nodes}
 		if !p.Has("/clock-step/by") {
 			p.Fail("/clock-step", "the size of the step is missing: set by: to a duration")
 		}
 	}
 	if p.Has("/crash") {
-		b.Crash = Crash{Nodes: f.Crash.Nodes, AOF: f.Crash.AOF, DownAtLeast: time.Duration(f.Crash.DownAtLeast)}
+		b.Crash = Crash{Nodes: f.Crash.Nodes, AOF: f.Crash.AOF, DownAtLeast: rounded(f.Crash.DownAtLeast)}
 	}
-	if p.Has("/failover") && f.Failover.Lag == 0 {
+	if p.Has("/failover") && b.Failover.Lag == 0 {
 		p.Fail("/failover/lag", "set lag: to the longest lag of replication, which is never 0")
 	}
 	if p.Has("/harm") {
@@ -157,6 +131,9 @@ func (f *document) bounds(p *scenarios.Places) Bounds {
 	}
 	return b
 }
+
+// rounded returns whole microseconds, as [seconds] does.
+func rounded(d yamlfile.Duration) time.Duration { return time.Duration(d).Round(time.Microsecond) }
 
 // Validate returns an error if the bounds could not have come from a file.
 func (b Bounds) Validate() error {
@@ -204,7 +181,11 @@ func (b Bounds) check(fail func(path, format string, args ...any)) {
 			fail("/crash/aof", "the persistence is missing: set aof: to always, everysec or none")
 		}
 	}
-	if b.Topology != "" && !b.Topology.Replicates() {
+	switch {
+	case b.Topology == cluster.Single || b.Topology == cluster.Independent:
+		fail("/topology", "%s is the default of the locks that run on it: omit the topology, "+
+			"or use replicated or sentinel", b.Topology)
+	case b.Topology != "" && !b.Topology.Replicates():
 		fail("/topology", "bounds cannot be searched on the topology %s: use replicated or sentinel", b.Topology)
 	}
 	if b.Resource != scenarios.Guarded && b.Resource != scenarios.Plain {
