@@ -146,9 +146,8 @@ func marginOf(m *margin, result *bounds.Result) *judge.Margin {
 				h.Faults = append(h.Faults, string(fault))
 			}
 			h.Scenario = w.Scenario
-			steps := strings.Join(append([]string{w.Setup}, w.Steps...), "; ")
 			h.Summary = fmt.Sprintf("With a margin of %s, %s. Result: %s.",
-				judge.Percent(m.percent), steps, a.Harm.Label())
+				judge.Percent(m.percent), w.Story(), a.Harm.Label())
 		}
 		out.Harms = append(out.Harms, h)
 	}

@@ -12,7 +12,8 @@
 //	observe.go    one run; timeline.go reads the hold from its history
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
-//	witness.go    the scenario that shows a harm
+//	witness.go    the scenario that shows a harm, and its description
+//	result.go     the answer; words.go has its phrases, and text.go prints it
 package bounds
 
 import (

@@ -1,13 +1,10 @@
 package bounds
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
-	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
@@ -177,54 +174,4 @@ func (s script) downtime(at placement, least time.Duration) time.Duration {
 		}
 	}
 	return max(least, seconds(lease.Seconds()/(1+s.bounds.ClockRate)))
-}
-
-// describe returns one phrase for a fault.
-func (s script) describe(f sizedFault) string {
-	size := text.Duration(f.size.Round(time.Millisecond))
-	where := map[point]string{
-		atVote: "before it reads a vote", afterVote: "after the vote", atGrant: "at the grant",
-		beforeRenewal: "just before a renewal", atRenewal: "during a renewal", afterRenewal: "after a renewal",
-		atWrite: "just before its write", inWork: "during its work",
-	}[f.point]
-	message := map[point]string{
-		atVote: "the reply to a vote", beforeRenewal: "a renewal", atRenewal: "the reply to a renewal",
-		atWrite: "the holder's write", atCleanup: "a request from before the hold",
-	}[f.point]
-	switch f.fault {
-	case FaultPause:
-		return fmt.Sprintf("the holder pauses for %s %s", size, where)
-	case FaultClockStep:
-		return fmt.Sprintf("the clock of %s steps by %s %s", strings.Join(s.targets(f), " and "), size, where)
-	case FaultCutOff:
-		if f.cut == holdsBack {
-			return fmt.Sprintf("the holder is cut off from the nodes for %s, which holds back %s", size, message)
-		}
-		return fmt.Sprintf("the holder is cut off from the nodes for %s %s", size, where)
-	case FaultCrash:
-		nodes := strings.Join(s.targets(f), " and ")
-		return fmt.Sprintf("a crash of %s %s, for %s (aof: %s)", nodes, where, size, s.bounds.Crash.AOF)
-	case FaultFailover:
-		phrase := fmt.Sprintf("a failover %s, to a replica that lags by %s", where, size)
-		if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {
-			phrase += ", with no primary for " + text.Duration(down.Round(time.Millisecond))
-		}
-		return phrase
-	}
-	return fmt.Sprintf("%s arrives %s late", message, size)
-}
-
-// describeSetup returns the circumstances of the hold that are not faults.
-func (s script) describeSetup() string {
-	parts := []string{"the holder works for " + text.Duration(s.work.Round(time.Millisecond))}
-	if s.voters() > s.quorum() {
-		parts = append(parts, fmt.Sprintf("with only %d of the %d votes", s.quorum(), s.voters()))
-	}
-	switch s.setup {
-	case afterRefusal:
-		parts = append(parts, "after a refused attempt")
-	case afterOwnHold:
-		parts = append(parts, "right after an earlier hold")
-	}
-	return strings.Join(parts, " ")
 }

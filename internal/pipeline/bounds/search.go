@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
 
 // Search answers questions about one lock. It remembers its runs, so related questions are cheap. It
@@ -115,8 +115,7 @@ func reasonOf(ctx context.Context, err error) string {
 	if ctx.Err() != nil {
 		return "interrupted"
 	}
-	line, _, _ := strings.Cut(err.Error(), "\n")
-	return line
+	return judge.FirstLine(err.Error())
 }
 
 // addCaveats states what the answer assumes, and what was left out.

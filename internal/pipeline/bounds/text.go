@@ -2,61 +2,14 @@ package bounds
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
-	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/reports"
 )
-
-// Label returns the harm as a noun phrase.
-func (h Harm) Label() string { return strings.ReplaceAll(string(h), "-", " ") }
-
-func (h Harm) withArticle() string {
-	if h == LostUpdate {
-		return "a " + h.Label()
-	}
-	return h.Label()
-}
-
-// Label returns the dimension as a noun phrase.
-func (d Dimension) Label() string {
-	switch d {
-	case TTL:
-		return "TTL"
-	case CutOff:
-		return string(d)
-	}
-	return strings.ReplaceAll(string(d), "-", " ")
-}
-
-// Headline returns the verdict in one line.
-func (r *Result) Headline() string {
-	subject := r.Lock + " on " + text.Nodes(r.Nodes)
-	if r.Topology != cluster.Single && r.Topology != cluster.Independent {
-		subject += fmt.Sprintf(" (%s)", r.Topology)
-	}
-	harms := func(v Verdict, phrase func(Harm) string, conjunction string) string {
-		var phrases []string
-		for _, a := range r.Answers {
-			if a.Verdict == v {
-				phrases = append(phrases, phrase(a.Harm))
-			}
-		}
-		return strings.Join(phrases, conjunction)
-	}
-	switch r.Verdict {
-	case Unsafe:
-		verbs := map[Harm]string{TwoHolders: "have two holders", LostUpdate: "lose an update"}
-		can := harms(Unsafe, func(h Harm) string { return verbs[h] }, " and ")
-		return fmt.Sprintf("UNSAFE  %s can %s within your bounds.", subject, can)
-	case NoHarmFound:
-		showed := harms(NoHarmFound, Harm.withArticle, " or ")
-		return fmt.Sprintf("NO HARM FOUND within your bounds: no run of %s showed %s.", subject, showed)
-	}
-	return fmt.Sprintf("UNKNOWN  the search for %s is incomplete.", subject)
-}
 
 // Text returns the result for a terminal.
 func (r *Result) Text() string {
@@ -94,9 +47,7 @@ func (r *Result) Text() string {
 func (r *Result) distinctWitnesses() []Answer {
 	var distinct []Answer
 	for _, a := range r.Answers {
-		isRepeated := func(earlier Answer) bool {
-			return earlier.Witness.Setup == a.Witness.Setup && slices.Equal(earlier.Witness.Steps, a.Witness.Steps)
-		}
+		isRepeated := func(earlier Answer) bool { return earlier.Witness.Story() == a.Witness.Story() }
 		if a.Witness != nil && !slices.ContainsFunc(distinct, isRepeated) {
 			distinct = append(distinct, a)
 		}
@@ -165,7 +116,7 @@ func mergeLimits(x, y Answer) ([]Limit, bool) {
 		if first.Bound == ClockRate {
 			tolerance /= 10
 		}
-		if first.Status != second.Status || max(first.Value-second.Value, second.Value-first.Value) > tolerance {
+		if first.Status != second.Status || math.Abs(first.Value-second.Value) > tolerance {
 			return nil, false
 		}
 		merged = append(merged, stricter(first, second))
@@ -213,14 +164,6 @@ func writeLimitTable(b *strings.Builder, v Verdict, against string, limits []Lim
 	}
 }
 
-// Phrase returns a limit that was found as "at most 2.9s" or "at least 11.1s".
-func (l Limit) Phrase() string {
-	if l.Bound.IsMinimum() {
-		return "at least " + l.Bound.Format(l.Value)
-	}
-	return "at most " + l.Bound.Format(l.Value)
-}
-
 func (r *Result) writeOthers(b *strings.Builder) {
 	if len(r.Others) == 0 {
 		return
@@ -233,7 +176,7 @@ func (r *Result) writeOthers(b *strings.Builder) {
 	for _, other := range r.Others {
 		row := "  " + other.Lock
 		for _, a := range other.Answers {
-			row += "\t" + map[Verdict]string{Unsafe: "yes", NoHarmFound: "none found", Unknown: "unknown"}[a.Verdict]
+			row += "\t" + a.Verdict.Cell()
 		}
 		rows = append(rows, row+"\t"+other.neededTTL())
 	}
@@ -243,22 +186,17 @@ func (r *Result) writeOthers(b *strings.Builder) {
 
 // neededTTL describes the TTL that prevents every harm that was found, if it was searched.
 func (r *Result) neededTTL() string {
-	needed := 0.0
+	var needed Limit
 	for _, a := range r.Answers {
-		switch l, isSearched := a.Limit(TTL); {
+		switch l, _ := a.Limit(TTL); {
 		case a.Verdict != Unsafe:
-		case !isSearched || l.Status == LimitUnknown:
-			return ""
-		case l.Status == LimitNone:
-			return "no TTL up to " + TTL.Format(l.Value) + " helps"
-		default:
-			needed = max(needed, l.Value)
+		case l.Status != LimitFound:
+			return l.TTLAdvice()
+		case l.Value > needed.Value:
+			needed = l
 		}
 	}
-	if needed == 0 {
-		return ""
-	}
-	return "needs a TTL of " + TTL.Format(needed)
+	return needed.TTLAdvice()
 }
 
 // writeTable aligns rows whose cells are separated by tabs.
@@ -275,21 +213,5 @@ func writeTable(b *strings.Builder, rows []string) {
 // writeWrapped prints a paragraph within the width of a terminal.
 func writeWrapped(b *strings.Builder, paragraph string) {
 	const width = 100
-	column := 0
-	for i, word := range strings.Fields(paragraph) {
-		switch {
-		case i == 0:
-		case column+1+len(word) > width:
-			b.WriteString("\n  ")
-			column = 2
-		default:
-			b.WriteByte(' ')
-			column++
-		}
-		b.WriteString(word)
-		column += len(word)
-	}
-	b.WriteByte('\n')
+	fmt.Fprintln(b, strings.Join(reports.Wrap(paragraph, width, "  "), "\n"))
 }
-
-func capitalize(phrase string) string { return strings.ToUpper(phrase[:1]) + phrase[1:] }

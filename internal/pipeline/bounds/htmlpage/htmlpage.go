@@ -56,32 +56,32 @@ type witness struct {
 // New returns the page of a result. It runs the scenario of each witness to draw its schedule.
 func New(ctx context.Context, lock bounds.Lock, r *bounds.Result) *Page {
 	p := &Page{Result: r}
-	var harms [][]string
-	var distinct []*bounds.Witness
 	for _, a := range r.Answers {
-		if a.Witness == nil {
-			continue
+		if a.Witness != nil {
+			p.addWitness(a)
 		}
-		isSame := func(w *bounds.Witness) bool {
-			return w.Setup == a.Witness.Setup && slices.Equal(w.Steps, a.Witness.Steps)
-		}
-		i := slices.IndexFunc(distinct, isSame)
-		if i < 0 {
-			i, distinct, harms = len(distinct), append(distinct, nil), append(harms, nil)
-		}
-		if distinct[i] == nil || a.Harm == bounds.LostUpdate { // its run shows more
-			distinct[i] = a.Witness
-		}
-		harms[i] = append(harms[i], a.Harm.Label())
 	}
-	for i, found := range distinct {
-		w := witness{Witness: found, Harms: harms[i]}
+	for i := range p.Witnesses {
+		w := &p.Witnesses[i]
 		if err := w.draw(ctx, lock, r.Bounds); err != nil {
 			w.Problem = err.Error()
 		}
-		p.Witnesses = append(p.Witnesses, w)
 	}
 	return p
+}
+
+// addWitness adds the run of an unsafe answer. Harms that have the same set-up and faults share one.
+func (p *Page) addWitness(a bounds.Answer) {
+	i := slices.IndexFunc(p.Witnesses, func(w witness) bool { return w.Story() == a.Witness.Story() })
+	if i < 0 {
+		p.Witnesses = append(p.Witnesses, witness{Witness: a.Witness, Harms: []string{a.Harm.Label()}})
+		return
+	}
+	shared := &p.Witnesses[i]
+	shared.Harms = append(shared.Harms, a.Harm.Label())
+	if a.Harm == bounds.LostUpdate { // its run shows more
+		shared.Witness = a.Witness
+	}
 }
 
 func (w *witness) draw(ctx context.Context, lock bounds.Lock, b bounds.Bounds) error {
@@ -135,10 +135,10 @@ func (p *Page) Styles() template.CSS { return template.CSS(CSS) }
 // Picture returns the region as SVG, whose text is escaped.
 func (p *Page) Picture() template.HTML { return template.HTML(p.Region.SVG()) }
 
-var styleOf = map[bounds.Verdict]struct{ label, class, cell string }{
-	bounds.Unsafe:      {"UNSAFE", "violation", "yes"},
-	bounds.NoHarmFound: {"NO HARM FOUND", "pass", "none found"},
-	bounds.Unknown:     {"UNKNOWN", "unknown", "unknown"},
+var styleOf = map[bounds.Verdict]struct{ label, class string }{
+	bounds.Unsafe:      {"UNSAFE", "violation"},
+	bounds.NoHarmFound: {"NO HARM FOUND", "pass"},
+	bounds.Unknown:     {"UNKNOWN", "unknown"},
 }
 
 // Summary returns the heading of the page.

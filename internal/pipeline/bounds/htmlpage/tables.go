@@ -24,7 +24,7 @@ func (p *Page) Verdicts() []cell {
 }
 
 func verdictCell(a bounds.Answer) cell {
-	return cell{Text: styleOf[a.Verdict].cell, Note: a.Reason, Class: styleOf[a.Verdict].class}
+	return cell{Text: a.Verdict.Cell(), Note: a.Reason, Class: styleOf[a.Verdict].class}
 }
 
 // HasLimits reports whether any limit was searched.
@@ -69,12 +69,8 @@ func (p *Page) Others() []row {
 		r := row{Name: other.Lock}
 		for _, a := range other.Answers {
 			c := verdictCell(a)
-			switch ttl, _ := a.Limit(bounds.TTL); {
-			case a.Verdict != bounds.Unsafe:
-			case ttl.Status == bounds.LimitFound:
-				c.Note = "needs a TTL of " + bounds.TTL.Format(ttl.Value)
-			case ttl.Status == bounds.LimitNone:
-				c.Note = "no TTL up to " + bounds.TTL.Format(ttl.Value) + " helps"
+			if ttl, _ := a.Limit(bounds.TTL); a.Verdict == bounds.Unsafe {
+				c.Note = ttl.TTLAdvice()
 			}
 			r.Cells = append(r.Cells, c)
 		}

@@ -107,7 +107,7 @@ func (b Boundary) remark() string {
 		return "no harm found in this range"
 	}
 	if b.count(Unknown) > 0 {
-		reason, _, _ := strings.Cut(b.Reason, "\n")
+		reason := reports.FirstLine(b.Reason)
 		return "partly unknown (" + text.Clip(reports.Printable(reason), 60) + ")"
 	}
 	return ""
