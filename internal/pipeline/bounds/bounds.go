@@ -18,6 +18,7 @@ package bounds
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -133,6 +134,14 @@ func (b Bounds) Dimensions() []Dimension {
 		dimensions = append(dimensions, FailoverLag, FailoverDowntime)
 	}
 	return append(dimensions, TTL)
+}
+
+// Effective lists the dimensions that affect a search. Those of faults do not if the bounds allow no fault.
+func (b Bounds) Effective() []Dimension {
+	return slices.DeleteFunc(b.Dimensions(), func(d Dimension) bool {
+		isOfFault := d != Work && d != ClockRate && d != TTL
+		return isOfFault && b.AtOnce == 0
+	})
 }
 
 // duration returns the field of a dimension other than [ClockRate].

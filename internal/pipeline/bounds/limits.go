@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// A limit is searched up to this many TTLs.
+// reach is the number of TTLs up to which a limit is searched.
 const reach = 4
 
 // maxRounds is the number of harmful plans after which a limit counts as not converging.
 const maxRounds = 12
 
-// A rival needs about this long on each node to get in and to read. Where near misses cannot be seen, a
-// limit keeps that distance.
+// rivalTimePerNode is about how long a rival needs on each node to get in and to read. Where near misses
+// cannot be seen, a limit keeps that distance.
 const rivalTimePerNode = 3 * time.Millisecond
 
 // grain is the unit to which a limit is rounded.
@@ -25,10 +25,7 @@ const grain = 10 * time.Millisecond
 // is not unknown.
 func (s *Search) AddLimits(ctx context.Context, r *Result, dimensions ...Dimension) {
 	if len(dimensions) == 0 {
-		isOfFault := func(d Dimension) bool { return d != Work && d != ClockRate && d != TTL }
-		dimensions = slices.DeleteFunc(r.Bounds.Dimensions(), func(d Dimension) bool {
-			return r.Bounds.AtOnce == 0 && isOfFault(d)
-		})
+		dimensions = r.Bounds.Effective()
 	}
 	if s.lock.Spec.FixedTTL > 0 {
 		dimensions = slices.DeleteFunc(slices.Clone(dimensions), func(d Dimension) bool { return d == TTL })
@@ -75,6 +72,7 @@ type limitSearch struct {
 	bounds    Bounds
 	harm      Harm
 	dimension Dimension
+	// allowance is the distance that the limit keeps from the last harmless value.
 	allowance float64
 }
 

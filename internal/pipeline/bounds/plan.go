@@ -49,7 +49,7 @@ type placement struct {
 	// justInTime shortens the fault to the longest that the acquire survives. A longer one makes the
 	// client discard its vote, and may do less harm.
 	justInTime bool
-	// cut is what a cut-off does to messages.
+	// cut applies to a cut-off.
 	cut cutEffect
 	// untilExpiry keeps nodes down until the lease is over, which no renewal can prevent.
 	untilExpiry bool
@@ -57,6 +57,7 @@ type placement struct {
 	onReplicas bool
 }
 
+// cutEffect is what a cut-off does to the messages of the holder.
 type cutEffect int
 
 const (
@@ -102,21 +103,18 @@ func (b Bounds) size(f Fault) time.Duration {
 func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 	var all []placement
 	add := func(isPossible bool, placements ...placement) {
+		if !isPossible {
+			return
+		}
 		for _, at := range placements {
 			at.fault = fault
-			if isPossible {
-				all = append(all, at)
-			}
+			all = append(all, at)
 		}
 	}
 	hasVote, renews := calm.vote != nil, len(calm.renewals) > 0
-	mayRenew := renews || !hasVote
+	mayRenew := renews || !hasVote // a trace that lacks the vote would also lack a renewal
 	switch fault {
-	case FaultPause:
-		add(true, placement{point: atWrite})
-		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal})
-		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
-	case FaultLateMessage:
+	case FaultPause, FaultLateMessage:
 		add(true, placement{point: atWrite})
 		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal})
 		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})

@@ -87,7 +87,8 @@ func (s *Search) resolve(ctx context.Context, b Bounds, p plan) (sc script, ok b
 	}
 	sc.calm = calm
 	for _, at := range p.placements {
-		if !calm.hasPoint(at) || at.phase > 0 && sc.startOf(at.phase) >= sc.bounds.Work {
+		isAfterWork := at.phase > 0 && sc.startOf(at.phase) >= sc.bounds.Work
+		if !calm.hasPoint(at) || isAfterWork {
 			return sc, false, nil
 		}
 		f := sizedFault{placement: at, size: sc.bounds.size(at.fault)}

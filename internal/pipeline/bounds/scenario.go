@@ -26,6 +26,10 @@ const (
 	diskTime = 2 * time.Second
 )
 
+// unavailable is the error of a node that withholds its vote without closing its connections.
+const unavailable = "ERR unavailable"
+
+// dataAfterCrash maps the persistence of a node to what a loss of power leaves of its data.
 var dataAfterCrash = map[string]cluster.Data{"always": cluster.Keep, "everysec": cluster.Fsynced, "none": cluster.Lose}
 
 // script is a plan with every size and moment resolved.
@@ -193,7 +197,7 @@ func (s script) setupSteps() nemesis.Plan {
 	if s.setup == afterOwnHold { // the first hold lacks n1's vote, so the second can get it before the release arrives
 		steps = append(steps, nemesis.Step{
 			When:  nemesis.Trigger{Op: history.Acquire, Type: history.Invoke, Client: holder},
-			Fault: nemesis.ErrorReply{Node: []string{firstNode}, Reply: "ERR unavailable"}, // its connection stays open
+			Fault: nemesis.ErrorReply{Node: []string{firstNode}, Reply: unavailable},
 			For:   span(s.firstHold() / 2),
 		})
 	}
@@ -208,7 +212,7 @@ func (s script) silenceMinority() (steps nemesis.Plan) {
 	minority, when := nodeNames(s.quorum()+1, s.nodes), s.atAcquire()
 	if s.setup == afterRefusal {
 		// Errors keep the connections open, on which silence costs a longer timeout than on new ones.
-		refusal := nemesis.ErrorReply{Node: minority, Reply: "ERR unavailable"}
+		refusal := nemesis.ErrorReply{Node: minority, Reply: unavailable}
 		steps, when.At = nemesis.Plan{{Fault: refusal, For: span(s.silentFrom)}}, span(s.silentFrom)
 		if s.silentFrom == 0 {
 			return steps

@@ -41,6 +41,7 @@ type timeline struct {
 	rivalGranted time.Duration
 }
 
+// opening is a moment at which a rival may get in.
 type opening struct {
 	at time.Duration
 	// isFree reports whether a majority of the nodes then had no key with an expiry.
@@ -68,9 +69,12 @@ type timelineReader struct {
 	pivot string
 	ttl   time.Duration
 
-	ops      map[nemesis.Trigger]int
+	// ops counts the holder's events by the trigger that matches them.
+	ops map[nemesis.Trigger]int
+	// commands counts its commands since its last call, by node and name. last is the latest one.
 	commands map[string]int
 	last     *command
+	// call fires at its last call, which was at calledAt.
 	call     nemesis.Trigger
 	calledAt time.Duration
 	// sent has the holder's commands on n1 since its last grant.
@@ -185,8 +189,10 @@ func (r *timelineReader) readKey(at time.Duration, ev *history.Server) {
 	}
 	left := time.Duration(ev.PTTL) * time.Millisecond
 	expiry := time.Duration(ev.Clock) + left
-	switch first, isSet := r.expiries[ev.Key]; {
-	case isSet && (isDropped || left > 0 && (expiry-first).Abs() > 2*sameMoment):
+	first, isSet := r.expiries[ev.Key]
+	hasNewExpiry := left > 0 && (expiry-first).Abs() > 2*sameMoment
+	switch {
+	case isSet && (isDropped || hasNewExpiry):
 		r.keptVote = false
 	case !isSet && left > 0 && ev.Client == holder:
 		r.expiries[ev.Key] = expiry
@@ -226,8 +232,9 @@ func (r *timelineReader) readCommand(ev history.Event) {
 	if hasEffect {
 		r.ops[trigger]++
 	}
-	if r.last != nil && r.last.at == at && r.last.node == s.Node && r.last.name == s.Cmd {
-		return // another key of the same command
+	isSameCommand := r.last != nil && r.last.at == at && r.last.node == s.Node && r.last.name == s.Cmd
+	if isSameCommand {
+		return // the trace has an event for each of its keys
 	}
 	r.commands[s.Node+s.Cmd]++
 	trigger.Nth = r.ops[trigger]

@@ -137,7 +137,8 @@ func (s script) arrivals(alone *timeline, deadline time.Duration) []arrival {
 	changesServers := slices.ContainsFunc(s.faults, func(f sizedFault) bool {
 		return f.fault == FaultFailover || f.fault == FaultCrash
 	})
-	if !alone.hasLease || changesServers || len(s.faults) == 0 || s.topology == cluster.Sentinel {
+	mayHideOpenings := !alone.hasLease || changesServers || s.topology == cluster.Sentinel
+	if mayHideOpenings || len(s.faults) == 0 {
 		const lead = 10 * quickRetry
 		all = append(all, arrival{at: justAfter(max(deadline-lead, alone.granted)), polls: true})
 	}
