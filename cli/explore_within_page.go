@@ -1,20 +1,17 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
-	"github.com/holdfast-io/holdfast/internal/files/infile"
-	"github.com/holdfast-io/holdfast/internal/files/outfile"
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds/htmlpage"
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds/region"
 	"github.com/holdfast-io/holdfast/reports/plots"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // The number of points between the ends of a region's boundary. Each costs about as much as one limit.
@@ -27,16 +24,10 @@ const (
 
 // checkPNG rejects a --png that cannot be drawn or written, before the search takes its time.
 func (f withinFlags) checkPNG(try string) error {
-	switch {
-	case f.png == "":
-		return nil
-	case f.quick:
+	if f.png != "" && f.quick {
 		return usage(try, "--png needs the limits, which --quick leaves out")
 	}
-	if err := outfile.Check(f.png); err != nil {
-		return fmt.Errorf("--png: %w", err)
-	}
-	return nil
+	return writable("--png", f.png)
 }
 
 // withinFiles writes the page and the picture of an answer.
@@ -68,8 +59,8 @@ func (w withinFiles) write(ctx context.Context, io streams) error {
 	var pageErr, pictureErr error
 	if x.Out != "" {
 		page.Region, page.Hint = found, hint
-		path := filepath.Join(x.Out, "within", infile.BaseName(x.Lock), "report.html")
-		if pageErr = writeAnswerPage(path, page); pageErr == nil {
+		path := filepath.Join(w.result.Dir(x.Out), store.ReportFile)
+		if pageErr = intoFileIn("--out", path, page.Write); pageErr == nil {
 			_, pageErr = fmt.Fprintln(list, "Report:", path)
 		}
 	}
@@ -80,7 +71,8 @@ func (w withinFiles) write(ctx context.Context, io streams) error {
 	case found == nil: // the exit code already reports an unknown verdict
 		fmt.Fprintf(io.err, "holdfast: %s was not written. %s\n", x.within.png, hint)
 	default:
-		if pictureErr = writeRegion(x.within.png, found); pictureErr == nil {
+		picture := plots.Drawing("region", found.Title(), found.Size(), found.Draw)
+		if pictureErr = intoFile("--png", x.within.png, picture.PNG); pictureErr == nil {
 			_, pictureErr = fmt.Fprintln(list, "Picture:", x.within.png)
 		}
 	}
@@ -118,26 +110,4 @@ func (w withinFiles) findRegion(ctx context.Context) (found *region.Region, hint
 		return nil, "There is no picture, because the search was interrupted."
 	}
 	return found, hint
-}
-
-func writeAnswerPage(path string, page *htmlpage.Page) error {
-	var b bytes.Buffer
-	if err := page.Write(&b); err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fmt.Errorf("create the directory of the report: %w", err)
-	}
-	return outfile.Write(path, b.Bytes())
-}
-
-func writeRegion(path string, r *region.Region) error {
-	var b bytes.Buffer
-	if err := plots.Drawing("region", r.Title(), r.Size(), r.Draw).PNG(&b); err != nil {
-		return err
-	}
-	if err := outfile.Write(path, b.Bytes()); err != nil {
-		return fmt.Errorf("--png: %w", err)
-	}
-	return nil
 }

@@ -189,11 +189,8 @@ func writeIndex(keep runs.Keep, first gate.Job, shard gate.Shard, summary *soak.
 	if shard.Of > 1 {
 		path = filepath.Join(dir, fmt.Sprintf("shard-%d-of-%d.html", shard.I, shard.Of))
 	}
-	err := writableIn("--out", path)
-	if err == nil {
-		err = intoFile("--out", path, func(w io.Writer) error { return page.WriteLongRun(w, summary, dir) })
-	}
-	if err != nil {
+	write := func(w io.Writer) error { return page.WriteLongRun(w, summary, dir) }
+	if err := intoFileIn("--out", path, write); err != nil {
 		return "", err
 	}
 	return path, nil

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -210,12 +209,8 @@ func (g Gate) replay(ctx context.Context, j Job, ttl time.Duration, a bounds.Ans
 	command := g.repeatMargin(j)
 	var unsaved error
 	if root := g.Runner.Root; root != "" {
-		dir := filepath.Join(root, "margin", infile.BaseName(j.Lock))
-		job.Scenario = filepath.Join(dir, job.Scenario)
-		if unsaved = os.MkdirAll(dir, 0o755); unsaved == nil {
-			unsaved = outfile.Write(job.Scenario, []byte(job.Inline))
-		}
-		if unsaved == nil {
+		job.Scenario = filepath.Join(root, "margin", infile.BaseName(j.Lock), job.Scenario)
+		if unsaved = outfile.WriteWithDir(job.Scenario, []byte(job.Inline)); unsaved == nil {
 			command = runs.Repeat(job)
 		}
 	}

@@ -43,6 +43,14 @@ func Write(path string, b []byte) error {
 	return named("write", path, err)
 }
 
+// WriteWithDir is like [Write], but first creates the file's directory.
+func WriteWithDir(path string, b []byte) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return Write(path, b)
+}
+
 // Check returns an error if [Write] could not write to path. It leaves the file unchanged, and lets a
 // long operation fail early.
 func Check(path string) error {

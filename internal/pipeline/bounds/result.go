@@ -155,22 +155,23 @@ func (r *Result) ExitCode() int {
 	return judge.Tally{Violation: r.Verdict == Unsafe, Failure: r.Interrupted, Unknown: r.Verdict == Unknown}.ExitCode()
 }
 
-// Save writes the scenario of each witness to dir/within/LOCK/HARM.yaml, and sets its File and Replay. It
+// Dir returns the directory for the files of the result.
+func (r *Result) Dir(root string) string {
+	return filepath.Join(root, "within", infile.BaseName(r.job.Lock))
+}
+
+// Save writes the scenario of each witness to root/within/LOCK/HARM.yaml, and sets its File and Replay. It
 // removes the scenario of an earlier search for a harm that has no witness now.
-func (r *Result) Save(dir string) error {
-	dir = filepath.Join(dir, "within", infile.BaseName(r.job.Lock))
+func (r *Result) Save(root string) error {
 	for _, a := range r.Answers {
-		path := filepath.Join(dir, string(a.Harm)+".yaml")
+		path := filepath.Join(r.Dir(root), string(a.Harm)+".yaml")
 		if a.Witness == nil {
 			if err := os.Remove(path); err != nil && !os.IsNotExist(err) {
 				return fmt.Errorf("remove an earlier scenario: %w", err)
 			}
 			continue
 		}
-		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return fmt.Errorf("create the directory for scenarios: %w", err)
-		}
-		if err := outfile.Write(path, []byte(a.Witness.Scenario)); err != nil {
+		if err := outfile.WriteWithDir(path, []byte(a.Witness.Scenario)); err != nil {
 			return fmt.Errorf("save a scenario: %w", err)
 		}
 		job := r.job
