@@ -41,14 +41,12 @@ type checkpoint struct {
 	release func()
 }
 
-func isRandomJob(j store.Job) bool { return j.TimeLimit > 0 }
-
 // resume opens the checkpoint for the jobs. It returns nil if runs are not stored, or if they are
 // so few and short that running them is faster than looking them up.
 func resume(keep runs.Keep, jobs []store.Job) (*checkpoint, error) {
 	// The library behind an adapter may have changed. Only a long run is worth that risk.
 	isForeign := func(j store.Job) bool { return adapter.IsFile(j.Lock) }
-	isLong := len(jobs) > 1 && isRandomJob(jobs[0])
+	isLong := len(jobs) > 1 && jobs[0].IsRandom()
 	isShortOrForeign := len(jobs) <= maxOverview || slices.ContainsFunc(jobs, isForeign)
 	if keep.Root == "" || !isLong && isShortOrForeign {
 		return nil, nil //nolint:nilnil // a nil checkpoint is valid
@@ -193,7 +191,7 @@ func (u *checkpoint) announce(io streams, jobs []store.Job) {
 
 // result returns the run of a job that has completed, or nil.
 func (u *checkpoint) result(j store.Job) *reports.Run {
-	if u == nil || !isRandomJob(j) {
+	if u == nil || !j.IsRandom() {
 		return nil
 	}
 	if r, ok := u.done[runs.Repeat(j)]; ok {

@@ -22,7 +22,7 @@ func storeJobs(jobs []gate.Job) (plain []store.Job) {
 
 // resumeRandom opens the checkpoint of the jobs that have random faults.
 func resumeRandom(io streams, root string, jobs []gate.Job) (*checkpoint, error) {
-	random := storeJobs(slices.DeleteFunc(slices.Clone(jobs), func(j gate.Job) bool { return !isRandomJob(j.Job) }))
+	random := storeJobs(slices.DeleteFunc(slices.Clone(jobs), func(j gate.Job) bool { return !j.IsRandom() }))
 	saved, err := resume(runs.Keep{Root: root}, random)
 	saved.announce(io, random)
 	return saved, err

@@ -95,6 +95,9 @@ type Job struct {
 	Traits string `json:"traits,omitempty"`
 }
 
+// IsRandom reports whether the job is one of the runs into which the time limit of a random nemesis is divided.
+func (j Job) IsRandom() bool { return j.TimeLimit > 0 }
+
 // Dir returns the run's directory under root. A scenario file contributes its base name without the
 // extension.
 func (j Job) Dir(root string) string {

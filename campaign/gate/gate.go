@@ -134,9 +134,9 @@ func (g Gate) Play(ctx context.Context, jobs []Job, id reports.GateSuite) *repor
 			regressions[j.Index] = g.runSaved(ctx, j)
 		}
 	}
-	fixed := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search || j.isRandom() })
+	fixed := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return j.Search || j.IsRandom() })
 	out.Cases = append(out.Cases, g.runScenarios(ctx, fixed)...)
-	random := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return !j.isRandom() })
+	random := slices.DeleteFunc(ByRounds(jobs), func(j Job) bool { return !j.IsRandom() })
 	out.Cases = append(out.Cases, g.runRandom(ctx, out, random)...)
 	if cluster.World(g.Suite.World).Real() { // the search is simulated, in workers of another kind
 		g.Runner.Crew.End()

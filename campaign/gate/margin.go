@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -151,53 +150,6 @@ func marginOf(m *margin, result *bounds.Result) *judge.Margin {
 		out.Harms = append(out.Harms, h)
 	}
 	return out
-}
-
-// isAnyHarmful reports whether the harm of any answer occurs within the bounds. An error means that this is unknown.
-func isAnyHarmful(ctx context.Context, search *bounds.Search, b bounds.Bounds, answers []bounds.Answer) (bool, error) {
-	var unknown error
-	for _, a := range answers {
-		switch isHarmful, err := search.Harmful(ctx, b, a.Harm); {
-		case err != nil:
-			unknown = err
-		case isHarmful:
-			return true, nil
-		}
-	}
-	return false, unknown
-}
-
-// bisect finds the largest whole percentage without harm, below a harmful one. A percentage without a verdict is
-// never taken for harmless, so the result errs toward a smaller margin.
-func bisect(harmful float64, isHarmful func(percent float64) (bool, error)) *judge.Bisection {
-	b, above := &judge.Bisection{Harmful: harmful}, math.Ceil(harmful)
-	try := func(percent float64) {
-		switch found, err := isHarmful(percent); {
-		case err != nil:
-			above, b.Reason = percent, judge.FirstLine(err.Error())
-		case found:
-			above, b.Harmful = percent, percent
-		default:
-			b.Harmless = &percent
-		}
-	}
-	for _, start := range []float64{0, -50, leastMargin} {
-		if b.Harmless == nil && start < above {
-			try(start)
-		}
-	}
-	for b.Harmless != nil && above-*b.Harmless > 1 {
-		try(math.Floor((above + *b.Harmless) / 2))
-	}
-	if b.Harmless != nil && !b.IsExact() { // the step without a verdict may only be too close to the limit
-		if found, _ := isHarmful(above + 1); found { // an error is like the one in the reason
-			b.Harmful = above + 1
-		}
-	}
-	if b.IsExact() || b.Harmful == leastMargin {
-		b.Reason = ""
-	}
-	return b
 }
 
 // replay saves the scenario of a harm and runs it with all checks, which yields its schedule. It also returns the

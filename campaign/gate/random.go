@@ -3,12 +3,14 @@ package gate
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"slices"
+	"path/filepath"
+	"runtime"
+	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/internal/family"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -47,7 +49,7 @@ func (g Gate) divideRandom(jobs []Job) (divided []Job, err error) {
 		total := cmp.Or(j.TimeLimit, s.Random.TimeLimit.Fixed, longest)
 		count := int((total + longest - 1) / longest)
 		if n := len(divided) + count; n > MaxRuns {
-			return nil, fmt.Errorf("that is %d runs or more: at most %d at a time", n, MaxRuns)
+			return nil, tooManyRuns(n)
 		}
 		j.TimeLimit = max((total / time.Duration(count)).Truncate(time.Millisecond), time.Millisecond)
 		j.Name, j.Round = s.Name, j.Round*count
@@ -69,8 +71,6 @@ func (g Gate) ttlOf(s *scenarios.Scenario, j Job) time.Duration {
 	}
 	return cfg.WithDefaults().TTL
 }
-
-func (j Job) isRandom() bool { return j.TimeLimit > 0 }
 
 // runRandom runs jobs that have a random nemesis, keeps the histories that show something, and shrinks each cause.
 func (g Gate) runRandom(ctx context.Context, report *reports.Gate, jobs []Job) []reports.Case {
@@ -110,9 +110,10 @@ func (g Gate) runRandom(ctx context.Context, report *reports.Gate, jobs []Job) [
 			*run = histories.stored(*run)
 		}
 	}
-	g.explainRandom(ctx, report, jobs, cases, keep)
-	if keep.Root == "" {
-		for _, c := range slices.DeleteFunc(slices.Clone(cases), func(c reports.Case) bool { return c.Run == nil }) {
+	g.shrinkCauses(ctx, report, jobs, cases, keep.Root)
+	writePages(cases, keep)
+	for _, c := range cases {
+		if c.Run != nil && keep.Root == "" {
 			*c.Run = withoutFiles(*c.Run)
 		}
 	}
@@ -121,10 +122,43 @@ func (g Gate) runRandom(ctx context.Context, report *reports.Gate, jobs []Job) [
 
 func failedCases(jobs []Job, err error) (cases []reports.Case) {
 	for _, j := range jobs {
-		c := caseOf(j)
-		c.Run = new(runs.Failed(j.Job, err))
-		c.Run.Scenario, c.Run.Lock = c.Scenario, c.Lock
-		cases = append(cases, c)
+		cases = append(cases, withRun(caseOf(j), runs.Failed(j.Job, err)))
 	}
 	return cases
+}
+
+// writePages writes the pages that are wanted of the runs that were kept.
+func writePages(cases []reports.Case, keep runs.Keep) {
+	inParallel(cases, func(c reports.Case) {
+		isKept := keep.Root != "" && c.Run != nil && c.Run.History != ""
+		showsCause := keep.Pages == runs.PagesFailed && len(c.Shrunk) > 0
+		if isKept && (showsCause || keep.Pages.Want(*c.Run)) {
+			writePage(c.Run)
+		}
+	})
+}
+
+func writePage(run *reports.Run) {
+	h, _, err := store.ReadHistory(run.History)
+	if err == nil {
+		run.Report, err = store.SaveReport(filepath.Dir(run.History), *run, h)
+	}
+	if err != nil { // a requested report that is missing, as on a full disk, is an error
+		run.Report = ""
+		*run = judge.AddError(*run, err)
+	}
+}
+
+// inParallel calls do for each item, on all cores.
+func inParallel[T any](items []T, do func(T)) {
+	var all sync.WaitGroup
+	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
+	for _, item := range items {
+		slots <- struct{}{}
+		all.Go(func() {
+			defer func() { <-slots }()
+			do(item)
+		})
+	}
+	all.Wait()
 }

@@ -59,7 +59,7 @@ func (k *keeper) add(run reports.Run) reports.Run {
 	if !ok {
 		return run
 	}
-	k.uses[j.Index]++ // until all of its topics are counted
+	k.uses[j.Index]++ // this keeps the run until all of its topics are counted
 	for _, what := range shownBy(run) {
 		t := topicOf(j, what)
 		k.uses[j.Index]++

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"sync"
 
@@ -13,19 +12,19 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/shrink"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/store"
 )
 
 // randomCause is a cause with the stored runs that show it, as positions among the cases.
 type randomCause struct {
 	key     string
 	shownIn []int
+	shrunk  judge.Shrunk
 }
 
-// explainRandom writes the pages of the runs that were kept, and shrinks their causes. The result of each cause goes
-// to the first case that shows it.
-func (g Gate) explainRandom(ctx context.Context, r *reports.Gate, jobs []Job, cases []reports.Case, keep runs.Keep) {
-	causes := g.causesToShrink(r, jobs, cases)
+// shrinkCauses shrinks the causes of the runs that were kept, and saves their scenarios unless root is empty. The
+// result of each cause goes to the first case that shows it.
+func (g Gate) shrinkCauses(ctx context.Context, r *reports.Gate, jobs []Job, cases []reports.Case, root string) {
+	causes := causesToShrink(r, jobs, cases)
 	var mu sync.Mutex
 	done := 0
 	advance := func(by int) {
@@ -37,59 +36,18 @@ func (g Gate) explainRandom(ctx context.Context, r *reports.Gate, jobs []Job, ca
 		}
 	}
 	advance(0)
-	shrunk := make([]judge.Shrunk, len(causes))
-	var tasks []func()
-	for i, cause := range causes {
-		tasks = append(tasks, func() {
-			shrunk[i] = g.shrink(ctx, cause, jobs, cases, keep.Root)
-			advance(1)
-		})
-	}
-	inParallel(tasks)
-	for i, cause := range causes {
+	inParallel(causes, func(cause *randomCause) {
+		cause.shrunk = g.shrink(ctx, cause, jobs, cases, root)
+		advance(1)
+	})
+	for _, cause := range causes {
 		first := &cases[cause.shownIn[0]]
-		first.Shrunk = append(first.Shrunk, shrunk[i])
-	}
-
-	tasks = nil
-	for _, c := range cases {
-		if keep.Root == "" || c.Run == nil || c.Run.History == "" {
-			continue
-		}
-		if keep.Pages.Want(*c.Run) || keep.Pages == runs.PagesFailed && len(c.Shrunk) > 0 {
-			tasks = append(tasks, func() { writePage(c.Run) })
-		}
-	}
-	inParallel(tasks)
-}
-
-// inParallel runs tasks on all cores.
-func inParallel(tasks []func()) {
-	var all sync.WaitGroup
-	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
-	for _, task := range tasks {
-		slots <- struct{}{}
-		all.Go(func() {
-			defer func() { <-slots }()
-			task()
-		})
-	}
-	all.Wait()
-}
-
-func writePage(run *reports.Run) {
-	h, _, err := store.ReadHistory(run.History)
-	if err == nil {
-		run.Report, err = store.SaveReport(filepath.Dir(run.History), *run, h)
-	}
-	if err != nil { // a requested report that is missing, as on a full disk, is an error
-		run.Report = ""
-		*run = judge.AddError(*run, err)
+		first.Shrunk = append(first.Shrunk, cause.shrunk)
 	}
 }
 
 // causesToShrink returns every cause for the command run. A suite gets only those that can fail it.
-func (g Gate) causesToShrink(r *reports.Gate, jobs []Job, cases []reports.Case) (causes []*randomCause) {
+func causesToShrink(r *reports.Gate, jobs []Job, cases []reports.Case) (causes []*randomCause) {
 	order := make([]int, len(cases))
 	for i := range order {
 		order[i] = i

@@ -85,7 +85,7 @@ func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (st
 			}
 			fmt.Fprintf(sum, "%s %v\n", encoded, j.margin.percent)
 		}
-		if j.isRandom() {
+		if j.IsRandom() {
 			fmt.Fprintf(sum, "%q %v %d\n", j.Nemesis, j.NemesisInterval, j.TimeLimit)
 		}
 		if place := j.Resource.String(); place != "" {

@@ -172,7 +172,7 @@ func (s *Suite) automaticJobs(locks Locks) ([]Job, error) {
 			names = auto.QuickScenarios()
 		}
 		if n := len(jobs) + len(names)*e.Seeds; n > MaxRuns {
-			return nil, fmt.Errorf("that is %d runs or more: at most %d at a time", n, MaxRuns)
+			return nil, tooManyRuns(n)
 		}
 		j := store.Job{Lock: name, World: s.World, Resource: s.Resource, Auto: true, Topology: e.Topology, Server: s.Server}
 		for _, j.Scenario = range names {
@@ -230,7 +230,7 @@ func (l *lister) add(e Entry, sc named) error {
 	locks := l.locks(e, sc)
 	// Check the count first, since a huge list of jobs would exhaust memory.
 	if n := len(l.jobs) + len(locks)*e.Seeds; n > MaxRuns {
-		return fmt.Errorf("that is %d runs or more: at most %d at a time", n, MaxRuns)
+		return tooManyRuns(n)
 	}
 	for _, lock := range locks {
 		for round := range e.Seeds {
@@ -289,4 +289,8 @@ func (l *lister) isKnown(lock string) bool {
 	return slices.ContainsFunc(l.scenarios, func(of []named) bool {
 		return slices.ContainsFunc(of, func(sc named) bool { return sc.Knows(lock) })
 	})
+}
+
+func tooManyRuns(n int) error {
+	return fmt.Errorf("that is %d runs or more: at most %d at a time", n, MaxRuns)
 }
