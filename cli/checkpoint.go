@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/campaign/gate"
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -184,8 +185,8 @@ func (u *checkpoint) remaining(jobs []store.Job) []store.Job {
 // announce prints how many of the jobs have completed, if any.
 func (u *checkpoint) announce(io streams, jobs []store.Job) {
 	if done := len(jobs) - len(u.remaining(jobs)); done > 0 {
-		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done (delete %s to start over)\n",
-			done, len(jobs), u.dir)
+		fmt.Fprintf(io.err, "holdfast: resuming an interrupted command: %d of %d runs are already done "+
+			"(delete %s to start over)\n", done, len(jobs), u.dir)
 	}
 }
 
@@ -244,4 +245,19 @@ func (u *checkpoint) end(whole bool) error {
 		return fmt.Errorf("record the completed runs: %w", err)
 	}
 	return nil
+}
+
+// resumeRandom opens the checkpoint of the jobs that have random faults.
+func resumeRandom(io streams, root string, jobs []gate.Job) (*checkpoint, error) {
+	random := storeJobs(slices.DeleteFunc(slices.Clone(jobs), func(j gate.Job) bool { return !j.IsRandom() }))
+	saved, err := resume(runs.Keep{Root: root}, random)
+	saved.announce(io, random)
+	return saved, err
+}
+
+// warnOfCheckpoint prints an error of a checkpoint. It changes no verdict, but the command cannot be resumed.
+func warnOfCheckpoint(io streams, err error) {
+	if err != nil {
+		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
+	}
 }

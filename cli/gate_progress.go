@@ -20,14 +20,6 @@ func storeJobs(jobs []gate.Job) (plain []store.Job) {
 	return plain
 }
 
-// resumeRandom opens the checkpoint of the jobs that have random faults.
-func resumeRandom(io streams, root string, jobs []gate.Job) (*checkpoint, error) {
-	random := storeJobs(slices.DeleteFunc(slices.Clone(jobs), func(j gate.Job) bool { return !j.IsRandom() }))
-	saved, err := resume(runs.Keep{Root: root}, random)
-	saved.announce(io, random)
-	return saved, err
-}
-
 // runWithProgress runs the jobs that a checkpoint lacks with a progress display, and closes the checkpoint.
 func runWithProgress(
 	ctx context.Context, io streams, g gate.Gate, jobs []gate.Job, id reports.GateSuite, saved *checkpoint, quiet bool,
@@ -62,23 +54,6 @@ func runWithProgress(
 	}
 	warnOfCheckpoint(io, saved.end(ctx.Err() == nil))
 	return result
-}
-
-// showShrinking replaces the count of runs while causes are shrunk, whose cost varies too much for an estimate.
-func (p *progress) showShrinking(done, causes int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.stage = ""
-	if done < causes {
-		p.stage = fmt.Sprintf("shrinking the causes: %d of %d are done", done, causes)
-	}
-}
-
-// warnOfCheckpoint prints an error of a checkpoint. It changes no verdict, but the command cannot be resumed.
-func warnOfCheckpoint(io streams, err error) {
-	if err != nil {
-		fmt.Fprintln(io.err, "holdfast:", errorWithHint(err))
-	}
 }
 
 // marginRuns is about how many runs a margin takes if it passes.

@@ -390,3 +390,13 @@ func (p *progress) label(one, many string) {
 	defer p.mu.Unlock()
 	p.thing, p.things = one, many
 }
+
+// showShrinking replaces the count of runs while causes are shrunk, whose cost varies too much for an estimate.
+func (p *progress) showShrinking(done, causes int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stage = ""
+	if done < causes {
+		p.stage = fmt.Sprintf("shrinking the causes: %d of %d are done", done, causes)
+	}
+}
