@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/cluster"
@@ -54,12 +55,13 @@ func randomCounts(g *Gate, r *soak.Report) string {
 // randomExtent returns, for example, "10m of virtual time for each lock, 10 runs".
 func randomExtent(g *Gate, r *soak.Report) string {
 	first := r.Locks[0]
-	least, runs := first.Time, 0
+	least, most, runs := first.Time, first.Time, 0
 	for _, l := range r.Locks {
-		least, runs = min(least, l.Time), runs+l.Runs
+		least, most = min(least, l.Time), max(most, l.Time)
+		runs += l.Runs
 	}
-	extent := text.Duration(least.Round(1e9))
-	if slices.ContainsFunc(r.Locks, func(l *soak.Lock) bool { return l.Time.Round(1e9) != least.Round(1e9) }) {
+	extent := text.Duration(least.Round(time.Second))
+	if most.Round(time.Second) != least.Round(time.Second) {
 		extent = "at least " + extent
 	}
 	if cluster.World(first.World).Real() {

@@ -8,7 +8,7 @@ import (
 )
 
 func (g *generator) partitionShapes() []shape {
-	cut := nemesis.Step{Fault: nemesis.Cut{}}
+	cut := needs(nemesis.Cut{})
 	servers := len(g.serverNames())
 	return []shape{
 		{weightIf(servers >= 2, 2), cut, 2500, (*generator).halves},
@@ -74,7 +74,7 @@ func (g *generator) majoritiesRing() (nemesis.Fault, nemesis.Trigger) {
 // allServers returns the keywords for the nodes and the sentinels.
 func (g *generator) allServers() []string {
 	if g.Topology.Witnesses() > 0 {
-		return []string{nodes, "sentinels"}
+		return []string{nodes, sentinels}
 	}
 	return []string{nodes}
 }

@@ -10,11 +10,12 @@ import (
 
 // The keywords of scenario files for targets that are resolved at injection.
 const (
-	holder   = "holder"
-	caller   = "caller"
-	clients  = "clients"
-	nodes    = "nodes"
-	replicas = "replicas"
+	holder    = "holder"
+	caller    = "caller"
+	clients   = "clients"
+	nodes     = "nodes"
+	replicas  = "replicas"
+	sentinels = "sentinels"
 )
 
 func names(n int, name func(int) string) (all []string) {
@@ -39,7 +40,8 @@ func (g *generator) shuffled(names []string) []string {
 
 // hasPrimary reports whether one node serves the lock at a time.
 func (g *generator) hasPrimary() bool {
-	return !g.Topology.Store() && !(g.Quorum && g.Topology == cluster.Independent)
+	usesAllNodes := g.Quorum && g.Topology == cluster.Independent
+	return !g.Topology.Store() && !usesAllNodes
 }
 
 func (g *generator) hasReplicas() bool {

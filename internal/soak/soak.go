@@ -143,12 +143,14 @@ func (l *Lock) addRun(c *judge.Case) {
 				l.Time += time.Duration(c.TimeLimitNanos)
 			}
 			l.Holds += figure(family.FigureHolds)
-			l.HeldPercent += (check.Figures[family.FigureHeldPercent] - l.HeldPercent) / float64(l.Runs)
+			held := check.Figures[family.FigureHeldPercent]
+			l.HeldPercent += (held - l.HeldPercent) / float64(l.Runs) // the mean of the runs so far
 			for _, f := range family.All() {
 				if _, wasDrawn := check.Figures[f.FigureInjected()]; wasDrawn {
-					injected, metHold := figure(f.FigureInjected()), figure(f.FigureMetHold())
-					counts := Faults{f, injected, metHold, figure(f.FigureSkipped())}
-					l.Faults = addFaults(l.Faults, counts)
+					l.Faults = addFaults(l.Faults, Faults{
+						Family: f, Injected: figure(f.FigureInjected()),
+						MetHold: figure(f.FigureMetHold()), Skipped: figure(f.FigureSkipped()),
+					})
 				}
 			}
 		}
@@ -204,5 +206,11 @@ func (l *Lock) addCauses(c *judge.Case, threshold checks.Severity) {
 
 // isSmaller reports whether one shard has shrunk a cause better than another, which may be nil.
 func isSmaller(s, other *judge.Shrunk) bool {
-	return other == nil || s.Scenario != "" && (other.Scenario == "" || len(s.Faults) < len(other.Faults))
+	switch {
+	case other == nil:
+		return true
+	case s.Scenario == "":
+		return false
+	}
+	return other.Scenario == "" || len(s.Faults) < len(other.Faults)
 }

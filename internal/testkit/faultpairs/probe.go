@@ -133,7 +133,9 @@ func (p probe) expectClock(want promise) error {
 		return err
 	}
 	tolerance := slack
-	if want.has(drifts) || want.has(jumps) && want.ever&drifts != 0 && p.Cluster.World().Real() {
+	// A real clock that has drifted is exact again only after its last fault has healed.
+	keepsDrift := want.has(jumps) && want.ever&drifts != 0 && p.Cluster.World().Real()
+	if want.has(drifts) || keepsDrift {
 		tolerance = 10 * time.Minute // far less than a jump
 	}
 	shown := first.shown.Add(-ahead)

@@ -31,7 +31,7 @@ func (c *Chart) SVG() string {
 	// The lanes and the title extend the drawing upwards, so the data has the same coordinates in every chart.
 	rise := c.LanesHeight()
 	fmt.Fprintf(s, `<svg viewBox="0 %g %d %g" role="img" aria-label="%s">`,
-		0-rise, Width, Height+rise, html.EscapeString(c.Title))
+		0-rise, Width, Height+rise, html.EscapeString(c.Title)) // -rise would print "-0"
 	s.text(Point{Width / 2, 9 - rise}, c.Title, titleSize, ink, centered+` font-weight="bold"`)
 	for i, lane := range c.Lanes {
 		y := top - rise + float64(i)*LaneHeight

@@ -52,10 +52,11 @@ func unexpectedOf(r judge.Run) []Incident {
 		x := Incident{Cause: c, Key: c.Kind, Count: 1}
 		isOnly := true
 		if i := slices.IndexFunc(groups, func(g judge.Incidents) bool { return includes(g, c.Found) }); i >= 0 {
-			x.Key, x.Count, isOnly = groups[i].Key, groups[i].Count, groups[i].ByName[c.Name()] == 1
-			// Two entries with one key divide its violations.
+			own := groups[i].ByName[c.Name()]
+			x.Key, x.Count, isOnly = groups[i].Key, groups[i].Count, own == 1
+			// If two causes have one key, the second takes its own violations from the count of the first.
 			if first := slices.IndexFunc(all, func(o Incident) bool { return o.Key == x.Key }); first >= 0 {
-				x.Count = groups[i].ByName[c.Name()]
+				x.Count = own
 				all[first].Count = max(all[first].Count-x.Count, 1)
 			}
 		}
