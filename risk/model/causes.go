@@ -34,20 +34,22 @@ type cause struct {
 // victim is the client whose hold gets the fault.
 const victim = "c1"
 
-var pausing = &cause{name: "pauses", of: "client", fault: func(_ string, r Rate) (nemesis.Fault, time.Duration) {
-	return nemesis.Pause{Client: victim}, r.Size
-}, bound: func(b *bounds.Bounds, size time.Duration) { b.Pause = size }}
+var pausing = &cause{name: "pauses", of: "client",
+	bound: func(b *bounds.Bounds, size time.Duration) { b.Pause = size },
+	fault: func(_ string, r Rate) (nemesis.Fault, time.Duration) { return nemesis.Pause{Client: victim}, r.Size },
+}
 
 // working injects no fault: a hold may outlive its lease by itself.
 var working = &cause{name: "long work", of: "hold"}
 
-const clockSteps = "clock-steps"
+// The names of the causes that the search for simultaneous faults treats specially.
+const restarts, clockSteps = "restarts", "clock-steps"
 
 // causes in the order of the table.
 var causes = []*cause{
 	working,
 	pausing,
-	{name: "restarts", of: "node", rate: func(c *Causes) *Rate { return &c.Restarts }, onNodes: true,
+	{name: restarts, of: "node", rate: func(c *Causes) *Rate { return &c.Restarts }, onNodes: true,
 		bound: func(b *bounds.Bounds, size time.Duration) {
 			b.Crash = bounds.Crash{Nodes: 1, AOF: "none", DownAtLeast: size}
 		},

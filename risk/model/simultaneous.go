@@ -97,12 +97,8 @@ func (s *Study) searchSimultaneous(ctx context.Context, a *Answer) *Simultaneous
 // faults returns the parts whose cause is a fault that occurs.
 func (p pairSearch) faults() []*part {
 	return slices.DeleteFunc(slices.Clone(p.answer.parts), func(part *part) bool {
-		if part.cause == working {
-			return true
-		}
-		var b bounds.Bounds
-		part.cause.bound(&b, part.largest())
-		return b.Crash.Nodes == 0 && part.largest() == 0 // only a restart has an effect if it takes no time
+		// Only a restart has an effect if it takes no time.
+		return part.cause == working || part.largest() == 0 && part.cause.name != restarts
 	})
 }
 
@@ -198,10 +194,11 @@ func (p pairSearch) try(ctx context.Context, h Harm, hold time.Duration, faults 
 		return bounds.Unknown
 	}
 	a := p.Verdict(ctx, b).Answers[0]
+	needsAllFaults := a.Verdict == bounds.Unsafe && len(a.Witness.Faults) == len(faults)
 	switch {
 	case a.Verdict == bounds.Unknown:
 		p.noteUnknown(a.Reason)
-	case a.Verdict == bounds.Unsafe && len(a.Witness.Faults) == len(faults) && !p.isEstimated(h, faults):
+	case needsAllFaults && !p.isEstimated(h, faults):
 		p.add(p.combination(ctx, h, b, faults, a.Witness))
 	}
 	return a.Verdict
@@ -241,7 +238,9 @@ func (p pairSearch) combination(
 			}
 			yearly *= float64(counted)
 		}
-		c.Causes, c.AtMost, strikes = append(c.Causes, f.cause.name), min(c.AtMost, yearly), append(strikes, yearly)
+		c.Causes = append(c.Causes, f.cause.name)
+		c.AtMost = min(c.AtMost, yearly)
+		strikes = append(strikes, yearly)
 	}
 	if len(faults) == 2 {
 		c.IfIndependent = min(q.coincidences(strikes[0], strikes[1]), c.AtMost)

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -41,6 +42,16 @@ func (c Combination) phrase() string {
 	return strings.Join(faults, " and ") + " in one hold"
 }
 
+func (c Combination) harmNouns() (nouns []string) {
+	if c.TwoHolders {
+		nouns = append(nouns, "two holders")
+	}
+	if c.LostWrite {
+		nouns = append(nouns, "a lost write")
+	}
+	return nouns
+}
+
 // harmSentence replaces the statement that no run has shown a harm. It is empty if no combination does that harm.
 func (s *Simultaneous) harmSentence(h Harm, what string) string {
 	for _, c := range s.combinations() {
@@ -54,18 +65,15 @@ func (s *Simultaneous) harmSentence(h Harm, what string) string {
 // headline returns the lines that follow the sentences about the harms. The receiver may be nil.
 func (s *Simultaneous) headline(sentences []string) (lines []string) {
 	for _, c := range s.combinations() {
-		harm, count := "two holders and a lost write", 2
-		if !c.LostWrite {
-			harm, count = "two holders", 1
-		} else if !c.TwoHolders {
-			harm, count = "a lost write", 1
-		}
-		line := fmt.Sprintf("Not in the estimates: %s can cause %s", c.phrase(), harm)
+		done := c.harmNouns()
+		line := fmt.Sprintf("Not in the estimates: %s can cause %s", c.phrase(), strings.Join(done, " and "))
 		if len(c.Causes) < 2 {
 			lines = append(lines, fmt.Sprintf("%s up to %s times a year, if %s.", line, formatRate(c.AtMost), c.Setup))
 			continue
 		}
-		if isNamed := strings.Count(strings.Join(sentences, "\n"), c.phrase()) == count; !isNamed || len(lines) > 0 {
+		// The rates need no introduction if they directly follow sentences that name the pair for each of its harms.
+		isNamed := strings.Count(strings.Join(sentences, "\n"), c.phrase()) == len(done)
+		if !isNamed || len(lines) > 0 {
 			lines = append(lines, line+".")
 		}
 		lines = append(lines, fmt.Sprintf(
@@ -94,8 +102,8 @@ func formatSmallRate(x float64) string {
 // remarks describes the run behind each combination, and what was searched. The receiver may be nil.
 func (s *Simultaneous) remarks() (out []string) {
 	for _, c := range s.combinations() {
-		steps := strings.Join(append([]string{c.Setup}, c.Steps...), "; ")
-		remark := fmt.Sprintf("The run with %s: %s.", c.phrase(), steps)
+		run := bounds.Witness{Setup: c.Setup, Steps: c.Steps}
+		remark := fmt.Sprintf("The run with %s: %s.", c.phrase(), run.Story())
 		if c.PreventedBy > 0 {
 			remark += fmt.Sprintf(" A TTL of %s prevents it.", length(c.PreventedBy))
 		}
