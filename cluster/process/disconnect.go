@@ -49,7 +49,7 @@ func (w *World) Reconnect(ctx context.Context, name string) error {
 			return err
 		}
 		n.disconnected, n.detached = false, false
-		return n.followIfAstray(ctx)
+		return n.rejoinIfDue(ctx)
 	})
 }
 

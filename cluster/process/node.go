@@ -75,8 +75,8 @@ type node struct {
 	currentRun   *serverRun // of server
 	stalled      bool
 	disconnected bool // from the network
-	detached     bool // its server is, so that even direct connections cannot reach it
-	astray       bool // it has yet to be directed to the current primary
+	detached     bool // the server itself is off the network, so even direct connections fail
+	mustRejoin   bool // it has yet to be directed to the current primary
 	closed       bool // the world is closing: nothing may be started
 }
 
@@ -122,7 +122,7 @@ func (n *node) start(ctx context.Context) error {
 	if err := n.clock.beforeStart(time.Now()); err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
-	n.astray = false // the program names the current primary
+	n.mustRejoin = false // the server's command line names the current primary
 	p, err := n.serverKind.program(ctx, n)
 	if err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
@@ -324,7 +324,7 @@ func (w *World) Unstall(ctx context.Context, name string) error {
 			return err
 		}
 		n.stalled = false
-		return n.followIfAstray(ctx)
+		return n.rejoinIfDue(ctx)
 	})
 }
 

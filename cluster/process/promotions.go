@@ -81,12 +81,12 @@ func (w *World) followSentinels(ctx context.Context) {
 			continue // it was killed or stalled just now
 		}
 		w.linkMu.Lock()
-		old, isNews := w.primary, epoch > w.epoch
-		if isNews {
+		old, isNewer := w.primary, epoch > w.epoch
+		if isNewer {
 			w.primary, w.epoch = name, epoch
 		}
 		w.linkMu.Unlock()
-		if isNews && old != name {
+		if isNewer && old != name {
 			w.tilted.set("") // the failover happened after all
 			now := Monotonic()
 			w.cfg.OnPromoted(old, name, cmp.Or(w.nodes[name].promotedAt.Swap(0), now), now)

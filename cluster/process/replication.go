@@ -144,18 +144,18 @@ func (w *World) Rejoin(ctx context.Context, name string) error {
 		return fmt.Errorf("rejoin node %s of a %s cluster: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
 	}
 	return w.onNode(ctx, "rejoin", name, func(n *node) error {
-		n.astray = true
-		return n.followIfAstray(ctx)
+		n.mustRejoin = true
+		return n.rejoinIfDue(ctx)
 	})
 }
 
-// followIfAstray directs a node to the current primary, if that is due and the node is up. The caller
+// rejoinIfDue directs a node to the current primary, if that is due and the node is up. The caller
 // holds n.mu.
-func (n *node) followIfAstray(ctx context.Context) error {
-	if !n.astray || !n.up() {
+func (n *node) rejoinIfDue(ctx context.Context) error {
+	if !n.mustRejoin || !n.up() {
 		return nil
 	}
-	n.astray = false
+	n.mustRejoin = false
 	primary := n.w.masterOf(n.name)
 	if primary == "" {
 		return nil

@@ -93,8 +93,8 @@ func (tr *tracer) promoted(ctx context.Context) {
 	tr.stream.PromotedInCluster(self, known, tr.node.clock.shows())
 }
 
-// refresh takes a new snapshot of a node that is in sync with another source than at the last one, since a
-// full sync replaces its data without any command in the trace, or if the node had refused the last one.
+// refresh takes a new snapshot if the node has refused the last one, or if it is now in sync with another source.
+// A full sync replaces its data without any command in the trace.
 func (tr *tracer) refresh(ctx context.Context, source string) {
 	tr.mu.Lock()
 	conn, stale := tr.conn, tr.stale

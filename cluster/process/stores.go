@@ -114,8 +114,8 @@ const probeLimit = 2 * time.Second
 // restarted member only has to accept connections, because a fault may be keeping it from its peers.
 func (s storeServer) probe(n *node) error { return s.ready(n, s.standalone || !n.w.booted.Load()) }
 
-// ready checks whether the node accepts connections, and with serving also whether it serves requests.
-func (s storeServer) ready(n *node, serving bool) error {
+// ready checks whether the node accepts connections, and with mustServe also whether it serves requests.
+func (s storeServer) ready(n *node, mustServe bool) error {
 	cmd, err := s.describe(n)
 	if err != nil {
 		return err
@@ -126,7 +126,7 @@ func (s storeServer) ready(n *node, serving bool) error {
 		var d net.Dialer
 		return d.DialContext(ctx, "tcp", n.addr)
 	}
-	if serving {
+	if mustServe {
 		return cmd.Ready(ctx, dial)
 	}
 	c, err := dial(ctx)

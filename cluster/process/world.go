@@ -43,7 +43,7 @@ type World struct {
 	dirs    map[cluster.Link]*proxies.Direction
 	proxies map[cluster.Link]*proxies.Proxy // by dialer and the endpoint it dials
 	primary string
-	epoch   int // of its election by the sentinels
+	epoch   int // of the primary's election by the sentinels
 
 	junctions  map[string]*junction      // by endpoint
 	portRelays map[string]*proxies.Relay // by server and port

@@ -12,21 +12,21 @@ type wallClock struct {
 	mu            sync.Mutex
 	jumped        time.Time
 	before, ahead time.Duration
-	// The clock has gained drift times the time since drifted, in addition to what it had gained by then.
-	drifted time.Time
-	drift   float64
-	gained  time.Duration
+	// drift is the clock's rate minus 1. It was last changed at driftSince, when the clock had gained this much.
+	drift      float64
+	driftSince time.Time
+	gained     time.Duration
 }
 
 func (c *wallClock) gainedAt(now time.Time) time.Duration {
-	return c.gained + time.Duration(float64(now.Sub(c.drifted))*c.drift)
+	return c.gained + time.Duration(float64(now.Sub(c.driftSince))*c.drift)
 }
 
 func (c *wallClock) addDrift(drift float64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
-	c.gained, c.drifted = c.gainedAt(now), now
+	c.gained, c.driftSince = c.gainedAt(now), now
 	c.drift += drift
 }
 

@@ -123,7 +123,8 @@ func Failover(ctx context.Context, replica Conn, how cluster.Deposition) error {
 		return fmt.Errorf("demote the primary by %q: %w", how, cluster.ErrUnsupported)
 	}
 	err := replica.Do(ctx, "CLUSTER", "FAILOVER", strings.ToUpper(string(how))).Err()
-	if err != nil && strings.Contains(err.Error(), "CLUSTER FAILOVER to a") { // a replica, or a slave
+	// A primary asks for the command to be sent "to a replica", or in older versions "to a slave".
+	if err != nil && strings.Contains(err.Error(), "CLUSTER FAILOVER to a") {
 		return cluster.Impossible("the replica has just been elected")
 	}
 	return Refused(err)

@@ -39,15 +39,15 @@ type Deployment struct {
 	Names map[string]string
 }
 
-// passingStates are the codes with which a server refuses a valid command while a fault or its
+// transientCodes are the codes with which a server refuses a valid command while a fault or its
 // aftermath lasts.
-var passingStates = []string{"LOADING", "NOREPLICAS", "MASTERDOWN", "CLUSTERDOWN", "OOM", "MOVED", "ASK", "TRYAGAIN"}
+var transientCodes = []string{"LOADING", "NOREPLICAS", "MASTERDOWN", "CLUSTERDOWN", "OOM", "MOVED", "ASK", "TRYAGAIN"}
 
 // Refused returns err, as a [cluster.ErrImpossible] if the server has refused a command because of its
 // current state.
 func Refused(err error) error {
-	isPassing := func(word string) bool { return slices.Contains(passingStates, word) }
-	if err != nil && slices.ContainsFunc(strings.Fields(err.Error()), isPassing) {
+	isTransient := func(word string) bool { return slices.Contains(transientCodes, word) }
+	if err != nil && slices.ContainsFunc(strings.Fields(err.Error()), isTransient) {
 		return cluster.Impossible("%v", err)
 	}
 	return err

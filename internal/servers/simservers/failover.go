@@ -33,9 +33,9 @@ func (w *World) Promote(ctx context.Context, name string) error {
 		w.effects = append([]func(){func() { w.ResetServer(old.name) }}, w.effects...)
 		for _, other := range w.nodes {
 			if other != n && other != old {
-				other.astray = true
+				other.mustRejoin = true
 			}
-			if err := other.followIfAstray(); err != nil {
+			if err := other.rejoinIfDue(); err != nil {
 				return fmt.Errorf("replica %s: %w", other.name, err)
 			}
 		}
@@ -49,17 +49,17 @@ func (w *World) Rejoin(_ context.Context, name string) error {
 		return fmt.Errorf("rejoin %s: topology %s: %w", name, w.cfg.Topology, cluster.ErrUnsupported)
 	}
 	return w.onNode(name, func(n *node) error {
-		n.astray = true
-		return n.followIfAstray()
+		n.mustRejoin = true
+		return n.rejoinIfDue()
 	})
 }
 
-// followIfAstray directs a node to the current primary, if that is due and the node responds.
-func (n *node) followIfAstray() error {
-	if !n.astray || !n.responds() {
+// rejoinIfDue directs a node to the current primary, if that is due and the node responds.
+func (n *node) rejoinIfDue() error {
+	if !n.mustRejoin || !n.responds() {
 		return nil
 	}
-	n.astray = false
+	n.mustRejoin = false
 	if n == n.world.primary {
 		return nil
 	}
@@ -162,11 +162,11 @@ func (w *World) Shards(ctx context.Context) (primaries []string, err error) {
 // goroutine that delivers packets. [World.Pending] reports an election that never succeeds.
 func (w *World) Depose(ctx context.Context, replica string, how cluster.Deposition) error {
 	return w.onNode(replica, func(n *node) error {
-		was := n.deposing
+		wasDeposing := n.deposing
 		n.deposing = true
 		err := redisadmin.Failover(ctx, n.server, how)
 		if err != nil {
-			n.deposing = was
+			n.deposing = wasDeposing
 		}
 		return err
 	})

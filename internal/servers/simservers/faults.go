@@ -56,7 +56,7 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 		if err := n.loseData(data); err != nil {
 			return err
 		}
-		n.synced, n.astray = false, false
+		n.synced, n.mustRejoin = false, false
 		if w.cfg.Ensemble != nil {
 			return w.template.startMember(n.server, w.net.newSeed())
 		}
@@ -87,7 +87,7 @@ func (w *World) Unstall(_ context.Context, name string) error {
 	err := w.onNode(name, func(n *node) error {
 		resumed, n.stalled = n, false
 		n.run()
-		return errors.Join(n.configureErrors(), n.followIfAstray())
+		return errors.Join(n.configureErrors(), n.rejoinIfDue())
 	})
 	for more := resumed != nil; more; {
 		w.do(func() {

@@ -167,7 +167,7 @@ type sentinelConn struct {
 
 func (c *sentinelConn) Write(b []byte) (int, error) {
 	switch {
-	case bytes.Contains(b, []byte("\r\nsentinels\r\n")): // the first request inside the Once
+	case bytes.Contains(b, []byte("\r\nsentinels\r\n")): // go-redis sends this first once it has chosen
 		c.turn.choose()
 	case bytes.Contains(b, []byte("\r\nsubscribe\r\n")):
 		c.subscribed.Store(true)

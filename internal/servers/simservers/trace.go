@@ -36,7 +36,7 @@ type node struct {
 	replica, synced bool
 	deposing        bool              // it was asked to replace its primary, and has not yet
 	promotedAt      time.Time         // of a promotion that the sentinels have not announced yet
-	astray          bool              // it has yet to be directed to the current primary
+	mustRejoin      bool              // it has yet to be directed to the current primary
 	senders         map[string]string // clients by their addresses
 	current         *execution
 	sends           []func() // what the current turn has written to clients
