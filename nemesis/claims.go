@@ -145,10 +145,18 @@ func (s Scene) claimAll(ctx context.Context, on []subject, asked claim) (healFun
 // afterUndo returns the error of an injection whose partial effect was undone. If undoing failed, the
 // fault has had an effect, and must not count as skipped.
 func afterUndo(err, undoErr error) error {
-	if undoErr != nil && errors.Is(err, cluster.ErrImpossible) {
-		err = errors.New(err.Error())
+	if undoErr == nil {
+		return err
 	}
-	return errors.Join(err, undoErr)
+	return errors.Join(unskippable(err), unskippable(undoErr))
+}
+
+// unskippable returns err in a form that does not match [cluster.ErrImpossible], for a fault that has had an effect.
+func unskippable(err error) error {
+	if errors.Is(err, cluster.ErrImpossible) {
+		return errors.New(err.Error())
+	}
+	return err
 }
 
 // update edits the claims on a target, and changes the world until it has their combination.

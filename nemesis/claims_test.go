@@ -160,15 +160,18 @@ func TestImpossibleFaultsAreSkipped(t *testing.T) {
 
 // A fault that could not be undone has had an effect.
 func TestAFailedUndoIsNotSkipped(t *testing.T) {
-	plan := Plan{{Fault: Stall{Node: []string{"nodes"}}}}
-	withDriver(t, cluster.Independent, 2, plan, func(t *testing.T, f *fake, d *Driver) {
-		broken := errors.New("no such process")
-		f.fail["stall n2"], f.fail["unstall"] = cluster.Impossible("n2 is busy"), broken
-		d.Start()
-		if err := d.HealAll(); !errors.Is(err, broken) || len(skips(f)) > 0 {
-			t.Errorf("got %v and the skips %v", err, skips(f))
-		}
-	})
+	broken, busy := errors.New("no such process"), cluster.Impossible("the node is busy")
+	for _, c := range []struct{ inject, undo error }{{busy, broken}, {broken, busy}, {busy, busy}} {
+		plan := Plan{{Fault: Stall{Node: []string{"nodes"}}}}
+		withDriver(t, cluster.Independent, 2, plan, func(t *testing.T, f *fake, d *Driver) {
+			f.fail["stall n2"], f.fail["unstall"] = c.inject, c.undo
+			d.Start()
+			err, wantsBroken := d.HealAll(), c.inject == broken || c.undo == broken
+			if !errors.Is(err, ErrInject) || errors.Is(err, broken) != wantsBroken || len(skips(f)) > 0 {
+				t.Errorf("%v, then %v: got %v and the skips %v", c.inject, c.undo, err, skips(f))
+			}
+		})
+	}
 }
 
 func TestAnImpossibleHealWaitsForOtherFaults(t *testing.T) {

@@ -81,7 +81,7 @@ func (f Failover) promoted(ctx context.Context, s Scene, p cluster.Promoter) (Ef
 	if err := p.Promote(ctx, to); err != nil {
 		err = fmt.Errorf("promote %s: %w", to, err)
 		if !f.Alive {
-			err = errors.Join(errors.New(err.Error()), rejoin(ctx)) // it cannot be skipped after the kill
+			err = errors.Join(unskippable(err), unskippable(rejoin(ctx))) // the kill has had an effect
 		}
 		return Effect{}, err
 	}
