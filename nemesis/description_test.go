@@ -45,3 +45,29 @@ func TestTheChecksCanReadTheDescriptions(t *testing.T) {
 		}
 	}
 }
+
+func TestTheChecksCanTellTheVariantsApart(t *testing.T) {
+	type fault = facts.Fault
+	for _, c := range []struct {
+		has     func(*fault) bool
+		yes, no Fault
+	}{
+		{(*fault).StepsBack, Clock{Jump: TTLs(-1)}, Clock{Jump: TTLs(1)}},
+		{(*fault).Resets, Cut{From: c1, To: n1, Mode: cluster.Reset}, Cut{From: c1, To: n1, Mode: cluster.Drop}},
+		{(*fault).KeepsKeys, Kill{Node: n1, Data: cluster.Keep}, Kill{Node: n1, Data: cluster.Fsynced}},
+		{(*fault).LosesAllKeys, Kill{Node: n1, Data: cluster.Lose}, Kill{Node: n1, Data: cluster.Fsynced}},
+		{(*fault).LosesAllKeys, Flush{Node: n1}, Flush{Node: n1, Scripts: true}},
+		{(*fault).KeepsOldPrimary, Failover{Alive: true}, Failover{}},
+	} {
+		for want, injected := range map[bool]Fault{true: c.yes, false: c.no} {
+			scene := Scene{Cluster: newFake(cluster.Replicated, 2, 1), TTL: time.Second}
+			effect, err := injected.Inject(t.Context(), scene)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := c.has(&fault{What: effect.What}); got != want {
+				t.Errorf("%q is read as %v, want %v", effect.What, got, want)
+			}
+		}
+	}
+}

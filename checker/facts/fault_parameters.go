@@ -62,3 +62,25 @@ func (x *Fault) Struck() (StruckCommand, bool) {
 	nth, _ := strconv.Atoi(m[2]) // the pattern has only digits
 	return StruckCommand{Client: client, Node: node, Name: m[1], Nth: nth}, true
 }
+
+// StepsBack reports whether a step sets a clock back.
+func (x *Fault) StepsBack() bool { return strings.HasSuffix(x.What, " back") }
+
+// Resets reports whether a cut or a partition resets connections, instead of dropping their bytes.
+func (x *Fault) Resets() bool { return strings.HasSuffix(x.What, "reset") }
+
+// KeepsKeys reports whether a restart or a flush leaves every key in place.
+func (x *Fault) KeepsKeys() bool {
+	return strings.HasSuffix(x.What, "with its data") || strings.HasSuffix(x.What, "script cache")
+}
+
+// LosesAllKeys reports whether a restart or a flush certainly removes every key.
+func (x *Fault) LosesAllKeys() bool {
+	return strings.HasSuffix(x.What, "restarts empty") || strings.HasSuffix(x.What, "loses all keys")
+}
+
+// KeepsOldPrimary reports whether the primary that a failover replaces keeps serving.
+func (x *Fault) KeepsOldPrimary() bool { return strings.Contains(x.What, "runs on") }
+
+// losesUnsynced reports whether a node restarts with only what it had synced to its disk.
+func (x *Fault) losesUnsynced() bool { return strings.Contains(x.What, "fsync") }

@@ -3,7 +3,6 @@ package facts
 import (
 	"slices"
 	"sort"
-	"strings"
 )
 
 // The trace shows a key after each command, so a command seems to have made every change since the previous event.
@@ -94,6 +93,6 @@ func (f *Facts) isDemoted(node string, index int) bool {
 // earlier expiry again.
 func (f *Facts) rolledBack(node string, from, to int64) bool {
 	return f.Struck(from, to, func(x *Fault) bool {
-		return x.Fault == "kill" && slices.Contains(x.On, node) && strings.Contains(x.What, "fsync")
+		return x.Fault == "kill" && slices.Contains(x.On, node) && x.losesUnsynced()
 	})
 }

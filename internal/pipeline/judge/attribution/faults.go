@@ -64,7 +64,7 @@ func (x *Fault) readParameters(ttl time.Duration) {
 	x.amount = facts.Never
 	if ttls, fixed, ok := x.Size(); ok {
 		x.amount = int64(nemesis.Span{TTLs: ttls, Fixed: fixed}.Of(ttl))
-		if strings.HasSuffix(x.What, " back") {
+		if x.StepsBack() {
 			x.amount = -x.amount
 		}
 	}
@@ -80,7 +80,7 @@ func (x *Fault) changesPrimary() bool { return x.is(failover, history.Promotion,
 
 // breaksConnections reports whether a fault fails requests at once, so that its length does not matter.
 func (x *Fault) breaksConnections() bool {
-	return x.is(kill) || x.changesPrimary() || x.is(cut, partition) && strings.HasSuffix(x.What, "reset")
+	return x.is(kill) || x.changesPrimary() || x.is(cut, partition) && x.Resets()
 }
 
 // missesReply reports whether a fault loses or delays the reply to one command.

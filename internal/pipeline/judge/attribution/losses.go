@@ -3,7 +3,6 @@ package attribution
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
@@ -38,15 +37,7 @@ func (t *Trace) lossesInHold(a *facts.Acquisition, at int64) Evidence {
 }
 
 // losesData reports whether a fault may remove keys.
-func (x *Fault) losesData() bool {
-	keepsKeys := strings.HasSuffix(x.What, "with its data") || strings.HasSuffix(x.What, "script cache")
-	return x.is(kill, flush, evict) && !keepsKeys
-}
-
-// losesAllData reports whether a fault certainly removes every key.
-func (x *Fault) losesAllData() bool {
-	return strings.HasSuffix(x.What, "restarts empty") || strings.HasSuffix(x.What, "loses all keys")
-}
+func (x *Fault) losesData() bool { return x.is(kill, flush, evict) && !x.KeepsKeys() }
 
 // isBlind reports whether the trace may lack keys of the lock.
 func (t *Trace) isBlind() bool {
@@ -96,14 +87,14 @@ func (t *Trace) destroys(x *Fault, w window) (isPossible, isCertain bool) {
 		return gain >= w.gain, isSure
 	case x.changesPrimary():
 		// A primary that was replaced earlier may still be granting.
-		isDuring, runsOn := at >= w.from || len(x.On) == 1, strings.Contains(x.What, "runs on")
+		isDuring := at >= w.from || len(x.On) == 1
 		isTracedPromotion := !t.isBlind() && len(x.On) == 2 && !x.is(migrate)
 		hasNoKeys := isTracedPromotion && len(t.within(t.promotions, x.Start, at+t.Slack())) == 0
-		return isDuring || runsOn || x.is(history.Promotion), hasNoKeys && at >= w.from
+		return isDuring || x.KeepsOldPrimary() || x.is(history.Promotion), hasNoKeys && at >= w.from
 	case !x.losesData() || !t.isBlind(): // a trace reports what is lost
 		return false, false
 	}
-	return x.Start >= w.from, x.losesAllData() && x.Start >= w.certain
+	return x.Start >= w.from, x.LosesAllKeys() && x.Start >= w.certain
 }
 
 // BeyondTolerance reports whether acts involve more nodes than the topology is meant to survive.

@@ -209,7 +209,7 @@ func (t *Trace) unreportedLoss(x *stay, before int) absence {
 	set, now := t.lastSet(x, before), t.timeOf(min(before, len(t.History.Events))-1)
 	cause := t.faultDuring(set.T, now, func(f *Fault) bool {
 		isReportedSoon := x.gone != nil && x.gone.T <= f.until+t.Slack() && t.isLoss(x)
-		return f.losesData() && f.affects(node) && f.Start >= set.T && (f.losesAllData() || isReportedSoon)
+		return f.losesData() && f.affects(node) && f.Start >= set.T && (f.LosesAllKeys() || isReportedSoon)
 	})
 	if cause == nil {
 		return absence{node: node, fate: present}
