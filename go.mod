@@ -13,15 +13,16 @@ require (
 	github.com/go-sql-driver/mysql v1.9.3
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/goccy/go-yaml v1.19.2
+	// The oldest supported version, because users get at least this one. Earlier ones draw their
+	// backoff from a private random source that cannot be seeded, so runs would not be reproducible.
+	// Since v9.23 every package that names a client takes six times as long to compile, as
+	// weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
+	github.com/google/uuid v1.6.0
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/klauspost/compress v1.18.7
 	github.com/moby/moby/api v1.56.1
 	github.com/moby/moby/client v0.6.2
 	github.com/ncruces/go-sqlite3 v0.37.0
-	// The oldest supported version, because users get at least this one. Earlier ones draw their
-	// backoff from a private random source that cannot be seeded, so runs would not be reproducible.
-	// Since v9.23 every package that names a client takes six times as long to compile, as
-	// weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
 	github.com/redis/go-redis/v9 v9.20.0
 	github.com/redis/rueidis v1.0.79
 	github.com/rs/zerolog v1.33.0
@@ -77,7 +78,6 @@ require (
 	github.com/go-ole/go-ole v1.3.0 // indirect
 	github.com/golang/freetype v0.0.0-20170609003504-e2365dfdc4a0 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
-	github.com/google/uuid v1.6.0 // indirect
 	github.com/gorilla/mux v1.8.1 // indirect
 	github.com/grpc-ecosystem/grpc-gateway/v2 v2.29.0 // indirect
 	github.com/hashicorp/errwrap v1.1.0 // indirect

@@ -98,6 +98,8 @@ type Found struct {
 	// Calls is the stack that sent the command in question, innermost first:
 	// "payouts.go:142 (*Lock).Release". Only Go locks in the simulator have one.
 	Calls []string `json:"calls,omitempty"`
+	// Source is the place in the lock that reports name. Only a violation with a schedule has one.
+	Source *Source `json:"source,omitempty"`
 	// Schedule is the few events that show the defect, in time order. Only the first
 	// unexpected violation of each kind in a run has one.
 	Schedule []Step `json:"schedule,omitempty"`

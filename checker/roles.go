@@ -73,6 +73,27 @@ type Step struct {
 	Culprit bool `json:"culprit,omitempty"`
 }
 
+// Source is the place in a lock's code at which a violation shows.
+type Source struct {
+	// Label says what the place is: "at" for the command in question, or "release at" for a call.
+	Label string `json:"label,omitempty"`
+	// Calls is a stack in the form of [Found.Calls].
+	Calls []string `json:"calls,omitempty"`
+	// Note qualifies the stack, or gives the reason why there is none.
+	Note string `json:"note,omitempty"`
+}
+
+// Where returns the violation's source. If it has none, that is the command in question.
+func (v Found) Where() Source {
+	if v.Source != nil {
+		return *v.Source
+	}
+	if v.Kind == Orphan || v.Kind == Stopped { // the defect is a command that was never sent
+		return Source{Label: "key set at", Calls: v.Calls}
+	}
+	return Source{Label: "at", Calls: v.Calls}
+}
+
 // assignCommonRoles sets the roles that mean the same for every kind of violation.
 func (f evidence) assignCommonRoles(v *Found, faults []*facts.Fault) {
 	for _, i := range slices.Sorted(slices.Values(v.Ops)) {

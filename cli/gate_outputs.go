@@ -193,7 +193,7 @@ func inCheckout(g *reports.Gate, fallback string) *reports.Gate {
 	}
 	for _, d := range slices.Backward(g.Defects) { // the most severe defect of a case comes first
 		c := (*judge.Report)(&moved).Case(d)
-		c.File = cmp.Or(outfile.WorkspaceSource(dir, d.Violation.Calls), c.File)
+		c.File = cmp.Or(outfile.WorkspaceSource(dir, d.Violation.Where().Calls), c.File)
 	}
 	return &moved
 }

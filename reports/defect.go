@@ -15,27 +15,25 @@ import (
 // maxCalls is how many frames of the call stack above a command are printed.
 const maxCalls = 3
 
-func shownCalls(v checker.Found) []string { return v.Calls[:min(len(v.Calls), maxCalls)] }
-
-// sourceLine returns the file and line of the command in question, such as "lock.go:41", or "".
-func sourceLine(v checker.Found) string {
-	if i := slices.IndexFunc(v.Schedule, func(s checker.Step) bool { return s.Culprit && s.Line != "" }); i >= 0 {
-		return clip(v.Schedule[i].Line) // unlike Calls, it skips a helper that sends all commands
-	}
-	if len(v.Calls) == 0 {
-		return ""
-	}
-	line, _, _ := strings.Cut(v.Calls[0], " ")
-	return clip(line)
+// shownSource returns the source of a violation, with as many frames as are printed.
+func shownSource(v checker.Found) checker.Source {
+	source := v.Where()
+	source.Calls = source.Calls[:min(len(source.Calls), maxCalls)]
+	return source
 }
 
-// lineLabel introduces a defect's source line. Where the defect is a command that was never
-// sent, the line is that of the command that set the key.
-func lineLabel(d judge.Defect) string {
-	if d.Kind == checker.Orphan || d.Kind == checker.Stopped {
-		return "key set at "
+// sourceLine returns the file and line of a violation's source, such as "lock.go:41", or "".
+func sourceLine(v checker.Found) string {
+	isCulprit := func(s checker.Step) bool { return s.Culprit && s.Line != "" }
+	if i := slices.IndexFunc(v.Schedule, isCulprit); i >= 0 && v.Source == nil {
+		return clip(v.Schedule[i].Line) // unlike Calls, it skips a helper that sends all commands
 	}
-	return "at "
+	calls := v.Where().Calls
+	if len(calls) == 0 {
+		return ""
+	}
+	line, _, _ := strings.Cut(calls[0], " ")
+	return clip(line)
 }
 
 func severityLabel(s checks.Severity) string { return strings.ToUpper(Printable(clip(string(s)))) }
@@ -68,7 +66,7 @@ func (p *page) suspicion(d judge.Defect) {
 
 // evidence prints what follows the title of a defect. The label precedes the message of an application's invariant.
 func (p *page) evidence(d judge.Defect, label string) {
-	p.frames(lineLabel(d), shownCalls(d.Violation))
+	p.source(shownSource(d.Violation))
 	p.addWrapped("  ", upper(clip(sentence(d.Violation))))
 	for l := range strings.Lines(clip(d.Message)) {
 		p.add(label + Printable(strings.TrimSuffix(l, "\n")))
@@ -102,13 +100,15 @@ func (p *page) coloredHeading(label, color, title string) {
 	p.add(lines...)
 }
 
-// calls prints stack frames, innermost first.
-func (p *page) calls(calls []string) { p.frames("at ", calls) }
-
-func (p *page) frames(label string, calls []string) {
-	for _, call := range calls {
+// source prints stack frames, innermost first, and their note.
+func (p *page) source(s checker.Source) {
+	label := Printable(clip(s.Label)) + " "
+	for _, call := range s.Calls {
 		p.add("  " + label + Printable(clip(call)))
 		label = "   called by "
+	}
+	if s.Note != "" {
+		p.addWrapped("  ", clip(s.Note))
 	}
 }
 

@@ -263,3 +263,19 @@ func TestNoPanicOnOddHistories(t *testing.T) {
 		}
 	})
 }
+
+func TestDiagramOfAValueThatEveryClientWrites(t *testing.T) {
+	s := newScript("calm", "basic")
+	for i, client := range []string{"c1", "c2"} {
+		start := 5 * float64(i)
+		s.op(start, client, i+1, history.Acquire, history.Invoke)
+		s.node(start+0.1, "n1", "SET", client, "c1#1")
+		s.op(start+0.2, client, i+1, history.Acquire, history.OK)
+		s.op(start+3, client, i+1, history.Release, history.Invoke)
+		s.node(start+3.1, "n1", "DEL", client, "")
+		s.op(start+3.2, client, i+1, history.Release, history.OK)
+	}
+	if l := laneOf(t, Diagram(s.h, nil, 100, false), "n1 key"); !inOrder(l, "111", "...", "222") {
+		t.Errorf("the second key is c2's: %s", l)
+	}
+}

@@ -23,8 +23,9 @@ type Explained struct {
 	Expected bool
 	// Minor marks a limit in a run that also has a more severe cause. Its title is enough.
 	Minor bool
-	// Calls are the stack frames that sent the command in question, innermost first.
-	Calls []string
+	// Source is the place in the lock to look at, and Calls are its stack frames, innermost first.
+	Source checker.Source
+	Calls  []string
 	// Schedule is the events that show the defect, one per line, with ">" at the culprit.
 	Schedule []string
 	// Steps are those events for a diagram.
@@ -59,9 +60,11 @@ func Explain(r Run) []Explained {
 }
 
 func explain(r Run, c Cause, expected bool) Explained {
+	source := shownSource(c.Found)
 	x := Explained{
 		Check: c.Check, Name: c.Name(), Severity: c.Severity(), Title: c.Title(), Expected: expected, Steps: c.Found.Schedule,
-		Calls: shownCalls(c.Found), Sentence: upper(sentence(c.Found)), Shown: howShown(c.Found), Do: c.Advice(),
+		Source: source, Calls: source.Calls,
+		Sentence: upper(sentence(c.Found)), Shown: howShown(c.Found), Do: c.Advice(),
 	}
 	if x.Severity == checks.Bug && c.Check != checks.Conduct && c.Check != judge.LeakCheck && !classified(r) {
 		x.Severity, x.Do = "", "" // only the history can tell a bug from a server's failure

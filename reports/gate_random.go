@@ -175,7 +175,7 @@ func (p *page) randomCause(c printedCause) {
 	heading := fmt.Sprintf("%s (%s, in %s)", c.Title, c.Key, strings.Join(c.locks, ", "))
 	p.coloredHeading(severityLabel(c.Severity), color, heading)
 	if c.Fails {
-		p.frames("at ", shownCalls(c.First))
+		p.source(shownSource(c.First))
 		p.addWrapped("  ", upper(clip(c.First.Summary)))
 		if c.Fix != "" {
 			p.addWrapped("  Fix:    ", clip(c.Fix))

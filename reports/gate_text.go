@@ -138,7 +138,7 @@ func (p *page) toleratedDefect(d judge.Defect) {
 	}
 	title := clip(d.Title)
 	if at := sourceLine(d.Violation); at != "" {
-		title += " (" + lineLabel(d) + at + ")"
+		title += " (" + Printable(clip(d.Violation.Where().Label)) + " " + at + ")"
 	}
 	p.labeled(severityLabel(d.Severity), yellow, title)
 	if d.Fix != "" {

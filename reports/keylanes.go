@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/view/owners"
 )
 
 // Limits that keep a diagram on one screen.
@@ -116,6 +117,7 @@ func (p *timelineDiagram) keyLanes() (lanes []*lane, omitted int) {
 	changes := map[place][]change{}
 	owned := map[place]bool{}
 	labels, counts := keyLabels(p.h), countedKeys(p.h)
+	shared, makers := owners.Shared(p.facts), map[place]string{}
 	for _, e := range p.h.Events {
 		if e.Server == nil {
 			continue
@@ -124,11 +126,17 @@ func (p *timelineDiagram) keyLanes() (lanes []*lane, omitted int) {
 		owner := '.'
 		if e.Server.Owner != "" && e.Server.Cmd != history.Expired { // an expiry may name the last owner
 			client, _, _ := strings.Cut(e.Server.Owner, "#")
+			if shared[e.Server.Owner] { // the value names nobody, so the key is that of the client that created it
+				makers[at] = cmp.Or(makers[at], e.Server.Client)
+				client = cmp.Or(makers[at], client)
+			}
 			owner = p.badge(client)
 			owned[at] = true
 			if what := counts[at.key]; what != "" {
 				owner = digit(countOf(e.Server, what))
 			}
+		} else {
+			delete(makers, at)
 		}
 		changes[at] = append(changes[at], change{t: e.T, owner: owner})
 	}

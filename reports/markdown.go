@@ -91,7 +91,10 @@ func (p *page) markdownCause(x Explained) {
 		return
 	}
 	if len(x.Calls) > 0 {
-		p.add("at " + mdCode(clip(x.Calls[0])))
+		p.add(md(clip(x.Source.Label)) + " " + mdCode(clip(x.Calls[0])))
+	}
+	if x.Source.Note != "" {
+		p.add(md(clip(x.Source.Note)))
 	}
 	p.code(x.Schedule...)
 	p.paragraph("", x.Sentence+" "+x.Shown)

@@ -256,7 +256,7 @@ func (p *page) cause(x Explained) {
 		return
 	}
 	p.heading(x.Label(), x.Title)
-	p.calls(x.Calls)
+	p.source(x.Source)
 	p.addWrapped("  ", x.Sentence)
 	for _, step := range x.Schedule {
 		p.add("  " + step)

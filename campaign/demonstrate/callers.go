@@ -6,7 +6,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"runtime"
 	"strconv"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
@@ -14,21 +16,32 @@ import (
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/divergence"
+	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// errAnotherRun means that a replay did not reproduce the original run.
-var errAnotherRun = errors.New("the replay differs from the run")
+// origins is what a replay has shown about where the commands of a run come from. Its maps are by event index.
+type origins struct {
+	// senders has the stacks that certainly wrote a command. They identify a defect.
+	senders map[int]callStack
+	// stacks has those to print: also of a goroutine that waited for a command, or of commands like it.
+	stacks map[int]callStack
+	// during is from [callsDuring].
+	during map[int]string
+	// methods has the declaration of the lock's method for each call.
+	methods map[string]callStack
+	// difference describes where the replay has left the run, after agreed events. It is empty if it has not.
+	difference string
+	agreed     int
+	// silent is why an adapter's command has no stack, and unknown why nothing has one.
+	silent, unknown string
+}
 
-// callersOf replays the run that produced want, which takes as long as the original. It returns the
-// call stack that sent each command, by index in want.Events. The other arguments are as in
-// [runs.Kit.PlayScenario].
-//
-// Events without a known caller are omitted, such as an expiry or a write from a library's own
-// goroutine. With [errAnotherRun], the result covers each client up to where it diverged from want.
-// With any other error it is nil.
-func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, want *history.History) (map[int]callStack, error) {
+// callersOf replays the run that produced want, which takes as long as the original, to find the call
+// stack that sent each command. The other arguments are as in [runs.Kit.PlayScenario].
+func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, want *history.History) (*origins, error) {
 	if want == nil {
 		return nil, errors.New("cannot find callers: the run has no history")
 	}
@@ -45,17 +58,42 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 	if r.Callers == nil {
 		return nil, fmt.Errorf("the replay did not finish: %w", cmp.Or(r.Err, errors.New(r.Skipped)))
 	}
-	all := reportedStacks(r.Stacks)
-	if lock.File == "" {
-		all = stacks(r.Callers, self().repositoryOf(cmp.Or(lock.Package, PackageOf(lock.New))))
+	o := &origins{during: callsDuring(want.Events), methods: map[string]callStack{}}
+	if lock.File != "" {
+		o.senders, o.silent = reportedStacks(r.Stacks), "the adapter has reported no stack for this command."
+		o.stacks = o.senders
+	} else {
+		o.addGoStacks(r, self().repositoryOf(cmp.Or(lock.Package, PackageOf(lock.New))))
 	}
-	if at := firstDifference(want.Events, r.History.Events); at >= 0 {
-		const reasons = "the lock's goroutines race, it uses randomness that cannot be seeded, " +
-			"such as math/rand/v2, or it keeps state between runs"
-		err := fmt.Errorf("%w from event %d on: %s", errAnotherRun, at, reasons)
-		return matched(want.Events, r.History.Events, all), err
+	o.stacks = withoutHelpers(o.stacks)
+	got := r.History.Events
+	if o.agreed = divergence.First(want.Events, got); o.agreed >= 0 {
+		o.difference = divergence.Describe(want.Events, got)
+		replayed := o.stacks
+		o.senders, o.stacks = matched(want.Events, got, o.senders), matched(want.Events, got, replayed)
+		addAlike(o.stacks, want.Events, got, replayed)
 	}
-	return all, nil
+	return o, nil
+}
+
+// addGoStacks adds the stacks and methods of a Go lock, whose constructor is in the repository own.
+func (o *origins) addGoStacks(r *play.Result, own string) {
+	o.senders = stacks(r.Callers, own)
+	o.stacks = maps.Clone(o.senders)
+	known := map[*runtime.Frame]callStack{} // most commands share a few waiters
+	for i, waiter := range r.Waiters {
+		stack, ok := known[&waiter[0]]
+		if !ok {
+			stack = self().lockFrames(resolve(waiter), own)
+			known[&waiter[0]] = stack
+		}
+		if o.stacks[i] == nil && len(stack) > 0 {
+			o.stacks[i] = stack
+		}
+	}
+	for call, at := range r.Methods {
+		o.methods[call] = self().lockFrames(resolve([]runtime.Frame{at}), own)
+	}
 }
 
 // stacks returns the frames in the lock's code for each event that has any. Symbolizing is slow and
@@ -70,7 +108,7 @@ func stacks(callers map[int][]uintptr, own string) map[int]callStack {
 		}
 		stack, ok := known[string(key)]
 		if !ok {
-			stack = self().lockFrames(resolve(calls), own)
+			stack = self().lockFrames(resolve(goroutines.Resolve(calls)), own)
 			known[string(key)] = stack
 		}
 		if len(stack) > 0 {

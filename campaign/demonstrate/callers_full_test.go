@@ -24,8 +24,16 @@ func uncontended(t *testing.T, scenario string) *scenarios.Scenario {
 	return s
 }
 
-func TestCommandsOnALibrarysOwnGoroutineHaveNoLine(t *testing.T) {
-	checkPlaces(t, uncontended(t, "slow-work"), rueidislock.New, map[string][]string{"EVALSHA": {""}})
+func TestCommandsOnALibrarysOwnGoroutineHaveTheLineThatWaits(t *testing.T) {
+	_, o, err := replay(t, uncontended(t, "slow-work"), rueidislock.New)
+	if err != nil || len(o.senders) > 0 || len(o.stacks) == 0 {
+		t.Fatalf("error %v, origins %+v", err, o)
+	}
+	for _, stack := range o.stacks {
+		if stack[0].File != "rueidis/rueidislock/lock.go" {
+			t.Errorf("the stack is %v", stack)
+		}
+	}
 }
 
 // In partition-holder no two runs are alike: the library draws its pause before a retry from math/rand/v2.

@@ -19,18 +19,13 @@ import (
 	"github.com/holdfast-io/holdfast/store"
 )
 
-// run runs a scenario and gives its history with the callers of its commands.
-func run(t *testing.T, scenario string, build impl.New) (*history.History, map[int]callStack, error) {
-	t.Helper()
-	return runScenario(t, load(t, scenario), build)
-}
-
-func runScenario(t *testing.T, s *scenarios.Scenario, build impl.New) (*history.History, map[int]callStack, error) {
+// replay runs a scenario and returns its history with the origins of its commands.
+func replay(t *testing.T, s *scenarios.Scenario, build impl.New) (*history.History, *origins, error) {
 	t.Helper()
 	lock, job := impl.Spec{Name: "mine", New: build}, store.Job{Seed: 1}
 	_, h := runs.Kit{}.PlayScenario(t.Context(), s, lock, job)
-	all, err := callersOf(t.Context(), runs.Kit{}, s, lock, job, h)
-	return h, all, err
+	o, err := callersOf(t.Context(), runs.Kit{}, s, lock, job, h)
+	return h, o, err
 }
 
 func load(t *testing.T, scenario string) *scenarios.Scenario {
@@ -103,11 +98,11 @@ func TestCommandsAreNamedAtTheirLines(t *testing.T) {
 // checkPlaces compares the call stacks of some commands with those of a run.
 func checkPlaces(t *testing.T, s *scenarios.Scenario, build impl.New, commands map[string][]string) {
 	t.Helper()
-	h, all, err := runScenario(t, s, build)
+	h, o, err := replay(t, s, build)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := places(t, h, all)
+	got := places(t, h, o.senders)
 	for cmd, want := range commands {
 		if !slices.Equal(got[cmd], want) {
 			t.Errorf("%s: %q, want %q", cmd, got[cmd], want)
@@ -117,11 +112,11 @@ func checkPlaces(t *testing.T, s *scenarios.Scenario, build impl.New, commands m
 
 // A renewal's stack is that of its own goroutine, without the lock's caller.
 func TestARenewalIsNamedInItsGoroutine(t *testing.T) {
-	h, all, err := run(t, "slow-work", watchdog.New)
+	h, o, err := replay(t, load(t, "slow-work"), watchdog.New)
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := places(t, h, all)["EVALSHA"]
+	found := places(t, h, o.senders)["EVALSHA"]
 	if len(found) != 2 || !strings.HasPrefix(found[0], "(*Lock).renew: ") || strings.Contains(found[0], "Acquire") ||
 		!strings.HasPrefix(found[1], "(*Lock).delete: ") || !strings.Contains(found[1], "(*lease).Release") {
 		t.Errorf("%q", found)
@@ -130,14 +125,14 @@ func TestARenewalIsNamedInItsGoroutine(t *testing.T) {
 
 // A replay that diverges is reported, and the callers that it still returns are correct.
 func TestDivergentReplayIsReported(t *testing.T) {
-	h, all, err := run(t, "slow-work", newDrawing)
-	if !errors.Is(err, errAnotherRun) {
-		t.Fatalf("%v, want %v", err, errAnotherRun)
+	h, o, err := replay(t, load(t, "slow-work"), newDrawing)
+	if err != nil || o.difference == "" {
+		t.Fatalf("error %v, want a difference", err)
 	}
-	if len(all) == 0 {
+	if len(o.senders) == 0 {
 		t.Error("nothing is known of what was the same")
 	}
-	for i, stack := range all {
+	for i, stack := range o.stacks {
 		want := map[string]string{"SET": "(*piped).Acquire", "GET": "(*piped).Acquire"}[h.Events[i].Server.Cmd]
 		if want == "" {
 			want = "pipedLease.Release"

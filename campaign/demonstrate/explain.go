@@ -1,9 +1,10 @@
 package demonstrate
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
@@ -11,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/divergence"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -26,7 +28,7 @@ func unexpected(run reports.Run) []checker.Result {
 
 // findCallers replays a run to find the calls that sent each command. It returns nil if the
 // run only probes the lock, or if it only shows design limits.
-func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) map[int]callStack {
+func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) *origins {
 	if j.Probe != "" {
 		return nil
 	}
@@ -45,11 +47,15 @@ func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock 
 	if !needed {
 		return nil
 	}
-	all, err := callersOf(ctx, kit, s, lock, j, h) // a run that is not reproducible has fewer lines, or none
-	if lock.File != "" && errors.Is(err, errAnotherRun) {
+	o, err := callersOf(ctx, kit, s, lock, j, h)
+	if err != nil {
+		why, _, _ := strings.Cut(err.Error(), "\n")
+		return &origins{unknown: why + "."}
+	}
+	if lock.File != "" && o.difference != "" {
 		noteIfNotReproducible(ctx, kit, s, lock, j, run, h)
 	}
-	return all
+	return o
 }
 
 const notReproducible = " This run is not reproducible: the same seed gave a different history. The adapter depends on " +
@@ -60,7 +66,7 @@ const notReproducible = " This run is not reproducible: the same seed gave a dif
 func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) {
 	j.Scenario, j.Lock = s.Name, lock.Name
 	again := kit.Record(ctx, s, lock, j)
-	if again == nil || ctx.Err() != nil || firstDifference(h.Events, again.Events) < 0 {
+	if again == nil || ctx.Err() != nil || divergence.First(h.Events, again.Events) < 0 {
 		return
 	}
 	for _, r := range unexpected(run) {
@@ -70,19 +76,19 @@ func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scena
 	}
 }
 
-// explain adds calls to the unexpected violations of a run, and a schedule to the first of
-// each kind and severity. b is nil if no suspicion was tested.
-func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]callStack) {
+// explain adds calls to the unexpected violations of a run, and a schedule and a source to the first of
+// each kind and severity. b is nil if no suspicion was tested, and o if lines were not looked for.
+func explain(run reports.Run, h *history.History, b *confirmer, o *origins) {
 	var f *facts.Facts
 	if b != nil {
 		f = b.facts.Facts
 	}
-	lines := sourceLines(callers)
+	known := cmp.Or(o, &origins{})
 	for _, r := range unexpected(run) {
 		explained := map[[3]string]bool{}
 		for i := range r.Violations {
 			v := &r.Violations[i]
-			v.Calls = callers[command(*v)].strings()
+			v.Calls = known.senders[command(*v)].strings()
 			key := [3]string{v.Kind, string(v.Severity), v.Exemption}
 			if explained[key] || len(v.Ops) == 0 {
 				continue
@@ -92,12 +98,15 @@ func explain(run reports.Run, h *history.History, b *confirmer, callers map[int]
 				f = judge.TraceOf(run, h).Facts
 			}
 			x := violation{r.Name, *v}
+			if v.Severity != checks.Limit {
+				v.Source = newSchedule(f, x, nil).source(o)
+			}
 			harm := harmAfter(&schedule{Facts: f, violation: x}, run)
 			if harm != nil || v.Shown == nil || v.Shown.Tried == "" {
-				v.Schedule = newSchedule(f, x, harm).steps(maxSteps, lines)
+				v.Schedule = newSchedule(f, x, harm).steps(maxSteps, known.stacks)
 				continue
 			}
-			v.Schedule = b.withExperiment(newSchedule(f, x, nil).steps(maxSteps-2, lines), v.Shown)
+			v.Schedule = b.withExperiment(newSchedule(f, x, nil).steps(maxSteps-2, known.stacks), v.Shown)
 		}
 	}
 }

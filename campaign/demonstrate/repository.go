@@ -8,11 +8,12 @@ import (
 	"sync"
 
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 )
 
 // PackageOf returns the import path of the package that defines a lock's constructor.
 func PackageOf(build impl.New) string {
-	pkg, _ := split(runtime.FuncForPC(reflect.ValueOf(build).Pointer()).Name())
+	pkg, _ := goroutines.Split(runtime.FuncForPC(reflect.ValueOf(build).Pointer()).Name())
 	return pkg
 }
 

@@ -1,6 +1,10 @@
 package demonstrate
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/system/goroutines"
+)
 
 func TestRepositories(t *testing.T) {
 	shop := program{module: "github.com/acme/shop", main: "github.com/acme/shop/cmd/pay"}
@@ -42,7 +46,7 @@ func TestSplit(t *testing.T) {
 		{"gopkg.in/redis%2ev5.(*Client).Process", "gopkg.in/redis.v5", "(*Client).Process"},
 		{"main.main", "main", "main"},
 	} {
-		if pkg, name := split(c[0]); pkg != c[1] || name != c[2] {
+		if pkg, name := goroutines.Split(c[0]); pkg != c[1] || name != c[2] {
 			t.Errorf("%s: %q and %q", c[0], pkg, name)
 		}
 	}

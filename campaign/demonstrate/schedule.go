@@ -281,8 +281,8 @@ func (s *schedule) keyOf(i int) groupKey {
 	return key
 }
 
-// steps returns at most limit steps, in time order. lines has the source line of each command.
-func (s *schedule) steps(limit int, lines map[int]string) []checker.Step {
+// steps returns at most limit steps, in time order. stacks has the source of each command.
+func (s *schedule) steps(limit int, stacks map[int]callStack) []checker.Step {
 	var groups []*group
 	byKey := map[groupKey]*group{}
 	for _, i := range slices.Sorted(maps.Keys(s.selected)) {
@@ -306,7 +306,7 @@ func (s *schedule) steps(limit int, lines map[int]string) []checker.Step {
 	steps := make([]checker.Step, len(groups))
 	for n, g := range groups {
 		steps[n] = s.describe(g)
-		steps[n].Line, steps[n].Culprit = lines[g.shown], g.shown == s.culprit
+		steps[n].Line, steps[n].Culprit = stacks[g.shown].line(), g.shown == s.culprit
 	}
 	return steps
 }

@@ -161,11 +161,11 @@ func TestLateNoticeIsTheCause(t *testing.T) {
 }
 
 func TestLinesAreInTheDependencyThatIsTheLock(t *testing.T) {
-	h, all, err := run(t, "calm", redsync.New)
-	if err != nil || len(all) == 0 {
-		t.Fatalf("%d commands with callers, error %v", len(all), err)
+	h, o, err := replay(t, load(t, "calm"), redsync.New)
+	if err != nil || len(o.senders) == 0 {
+		t.Fatalf("no command has callers; error %v", err)
 	}
-	for i, calls := range all {
+	for i, calls := range o.senders {
 		if calls[0].File != "redsync/mutex.go" {
 			t.Fatalf("%v was sent by %v", h.Events[i], calls)
 		}
@@ -196,8 +196,8 @@ func TestLockFrames(t *testing.T) {
 
 func TestSourceLinesSkipASharedHelper(t *testing.T) {
 	helper := frame{File: "lock.go", Line: 5}
-	got := sourceLines(map[int]callStack{1: {helper, {File: "lock.go", Line: 20}}, 2: {helper, {File: "lock.go", Line: 40}}})
-	if got[1] != "lock.go:20" || got[2] != "lock.go:40" {
+	got := withoutHelpers(map[int]callStack{1: {helper, {File: "lock.go", Line: 20}}, 2: {helper, {File: "lock.go", Line: 40}}})
+	if got[1].line() != "lock.go:20" || got[2].line() != "lock.go:40" {
 		t.Errorf("lines are %v", got)
 	}
 }

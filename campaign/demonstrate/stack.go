@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 )
 
 // callStack is the frames in a lock's code that sent a command, innermost first.
@@ -46,14 +48,11 @@ type call struct {
 	frame
 }
 
-// resolve returns the calls above a Write, up to where the harness called the lock.
-func resolve(pcs []uintptr) []call {
+// resolve returns the calls of a stack, up to where the harness called the lock.
+func resolve(frames []runtime.Frame) []call {
 	var calls []call
-	frames := runtime.CallersFrames(pcs)
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		pkg, name := split(f.Function)
+	for _, f := range frames {
+		pkg, name := goroutines.Split(f.Function)
 		if strings.HasPrefix(pkg, holdfast+"/harness/") {
 			break
 		}
@@ -107,9 +106,9 @@ func (p program) lockFrames(calls []call, own string) callStack {
 
 var majorVersion = regexp.MustCompile(`/v[0-9]+/`)
 
-// sourceLines returns the line that best identifies each command: its innermost call that is
+// withoutHelpers returns each stack from the line that best identifies its command: the innermost call that is
 // not a helper through which all commands go.
-func sourceLines(callers map[int]callStack) map[int]string {
+func withoutHelpers(callers map[int]callStack) map[int]callStack {
 	var shared callStack
 	first := true
 	for _, t := range callers {
@@ -118,18 +117,17 @@ func sourceLines(callers map[int]callStack) map[int]string {
 		}
 		shared = slices.DeleteFunc(shared, func(f frame) bool { return !slices.Contains(t, f) })
 	}
-	lines := make(map[int]string, len(callers))
+	all := make(map[int]callStack, len(callers))
 	for i, t := range callers {
-		f := t[max(0, slices.IndexFunc(t, func(f frame) bool { return !slices.Contains(shared, f) }))]
-		lines[i] = fmt.Sprintf("%s:%d", f.File, f.Line)
+		all[i] = t[max(0, slices.IndexFunc(t, func(f frame) bool { return !slices.Contains(shared, f) })):]
 	}
-	return lines
+	return all
 }
 
-// split separates a function name such as "example.com/shop/payouts.(*Lock).Release" into package
-// and name. It decodes %2e in the package's last element, and drops the _test of an external test.
-func split(function string) (pkg, name string) {
-	dir, last := path.Split(function)
-	last, name, _ = strings.Cut(last, ".")
-	return strings.TrimSuffix(dir+strings.ReplaceAll(last, "%2e", "."), "_test"), name
+// line returns the file and line of the innermost frame, or "".
+func (t callStack) line() string {
+	if len(t) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", t[0].File, t[0].Line)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/text"
+	"github.com/holdfast-io/holdfast/internal/view/owners"
 )
 
 // describe returns the schedule step for a group of events.
@@ -121,6 +122,8 @@ func (s *schedule) effect(t *facts.Touch, whose string) string {
 		return "same token as " + cmp.Or(s.otherUser(t), "another client")
 	case strings.Contains(t.Before+t.Owner, ","):
 		return "owners " + shorten(t.Owner, 24)
+	case t.Before == "" && (owners.Shared(s.Facts)[t.Owner] || owners.IsDoubtful(s.Facts, t)):
+		return "creates the key, " + ttl
 	case t.Before == "":
 		return fmt.Sprintf("owner %s, %s", t.Owner, ttl)
 	case t.Made():

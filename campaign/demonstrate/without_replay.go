@@ -56,7 +56,7 @@ func confirmWithoutReplay(ctx context.Context, kit runs.Kit, s *scenarios.Scenar
 			return shownIn(simulated, r.Name, v.Kind, s)
 		}, why)
 	}
-	explain(run, h, b, nil)
+	explain(run, h, b, &origins{unknown: "lines come from a replay in the simulator, and this run cannot be replayed."})
 	return verdict.Conclude(run)
 }
 

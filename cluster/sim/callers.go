@@ -19,7 +19,7 @@ const maxCallers = 64
 
 // callers returns the program counters of a Write's callers, innermost first, or nil if they are not
 // being recorded.
-func (c *conn) callers() []uintptr {
+func (c *conn) callers(request []byte) []uintptr {
 	if c.w.cfg.OnCallers == nil || c.sess.resource != nil {
 		return nil
 	}
@@ -27,6 +27,9 @@ func (c *conn) callers() []uintptr {
 	calls := slices.Clone(all[:runtime.Callers(3, all[:])])
 	if c.w.cfg.OnWrite != nil {
 		c.w.cfg.OnWrite(c.up.id.From, calls)
+	}
+	if c.w.cfg.OnRequest != nil {
+		c.w.cfg.OnRequest(c.up.id.From, request, calls)
 	}
 	return calls
 }

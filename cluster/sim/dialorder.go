@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 )
 
 // handshake is a connection that is being established, and how long that takes.
@@ -18,7 +20,7 @@ type handshake struct {
 // pendingDial is a dial that waits for the end of its handshake.
 type pendingDial struct {
 	stack     [32]uintptr
-	goroutine goroutine
+	goroutine goroutines.Goroutine
 	timer     *time.Timer
 	// handshake is under the world's lock.
 	handshake
@@ -54,7 +56,7 @@ func compareCallers(a, b *pendingDial) int {
 // that is the scheduler's order. They therefore trade connections until they are sorted by call
 // stack, and then by ancestry. No virtual time has passed, so none has used its connection yet.
 func (w *World) startDial(h handshake) *pendingDial {
-	d := &pendingDial{handshake: h, goroutine: parseGoroutine(traces(false)), timer: time.NewTimer(h.wait)}
+	d := &pendingDial{handshake: h, goroutine: goroutines.Current(), timer: time.NewTimer(h.wait)}
 	runtime.Callers(1, d.stack[:])
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -71,7 +73,7 @@ func (w *World) startDial(h handshake) *pendingDial {
 		opened = append(opened, each.handshake)
 	}
 	slices.SortFunc(opened, func(a, b handshake) int { return cmp.Compare(a.conn.number, b.conn.number) })
-	live := sync.OnceValue(liveGoroutines)
+	live := sync.OnceValue(goroutines.Live)
 	slices.SortFunc(l.dialing, func(a, b *pendingDial) int {
 		if order := compareCallers(a, b); order != 0 {
 			return order
@@ -93,4 +95,17 @@ func (w *World) endDial(d *pendingDial) *conn {
 	l := d.conn.up
 	l.dialing = slices.DeleteFunc(l.dialing, func(other *pendingDial) bool { return other == d })
 	return d.conn
+}
+
+// compareAncestry orders two goroutines in a way that does not depend on the scheduler.
+//
+// On one CPU, IDs rise in the order of creation. That is program order for the children of one
+// goroutine, but the scheduler's order for those that two parents start at one instant. So the
+// oldest known ancestors that differ decide. live is slow, and is called only if the parents differ.
+func compareAncestry(a, b goroutines.Goroutine, live func() map[uint64]goroutines.Goroutine) int {
+	for a.Parent != b.Parent && a.Parent != 0 && b.Parent != 0 {
+		a = goroutines.Goroutine{ID: a.Parent, Parent: live()[a.Parent].Parent}
+		b = goroutines.Goroutine{ID: b.Parent, Parent: live()[b.Parent].Parent}
+	}
+	return cmp.Compare(a.ID, b.ID)
 }

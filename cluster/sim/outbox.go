@@ -25,7 +25,7 @@ func (c *conn) Write(b []byte) (int, error) {
 	if c.reading.Load() {
 		c.duplex.Store(true)
 	}
-	by := c.callers()
+	by := c.callers(b)
 	var err error
 	if c.client.gate.isShut() {
 		err = c.enqueue(&queued{data: bytes.Clone(b), by: by})

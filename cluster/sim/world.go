@@ -60,6 +60,8 @@ type Config struct {
 	// OnWrite, if set with OnCallers, is called for each Write to a node. OnCallers later gets
 	// the same slice for each command of that Write.
 	OnWrite func(client string, calls []uintptr)
+	// OnRequest is like OnWrite, and also gets the bytes, which it must not retain.
+	OnRequest func(client string, request []byte, calls []uintptr)
 	// Resource opens a session of the protected resource for a client: a
 	// function from request line to reply line.
 	Resource func(client string) func(line []byte) []byte

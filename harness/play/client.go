@@ -39,6 +39,8 @@ type Client struct {
 	Dial func(ctx context.Context) (net.Conn, error)
 	// Stop reports whether the client must not begin another round.
 	Stop func() bool
+	// OnUse, if set, gets each lock before it is acquired, and each lease that it grants.
+	OnUse func(lockOrLease any)
 
 	mu sync.Mutex
 	// calls are the pending lock calls of all threads.

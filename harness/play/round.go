@@ -141,7 +141,15 @@ func (a *actor) acquireAll(ctx context.Context, mode string) []*hold {
 func (a *actor) acquire(ctx context.Context, lock *recorded, mode string, timeout time.Duration) (*hold, error) {
 	ctx, done := a.call(ctx, history.Acquire, timeout)
 	defer done()
-	return lock.acquire(ctx, a.next(), mode)
+	if a.OnUse == nil {
+		return lock.acquire(ctx, a.next(), mode)
+	}
+	a.OnUse(lock.lock)
+	h, err := lock.acquire(ctx, a.next(), mode)
+	if err == nil {
+		a.OnUse(h.lease)
+	}
+	return h, err
 }
 
 // releaseAll releases the locks, innermost first, and returns the holds that ended cleanly.

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -45,6 +46,12 @@ type Result struct {
 	// Stacks replaces Callers for a lock that is a program of its own: the frames that the
 	// program reported, innermost first, each as "file:line function".
 	Stacks map[int][]string
+	// Waiters has, for a command that a Redis client wrote on a goroutine of its own, the stack of the
+	// goroutine that waited for it.
+	Waiters map[int][]runtime.Frame
+	// Methods has the first line of the lock's method for each call, such as [history.Release]. Like
+	// Stacks and Waiters, it comes with Callers.
+	Methods map[string]runtime.Frame
 }
 
 var (

@@ -50,6 +50,7 @@ func (s *stage) Begin(strike func()) error {
 		s.running.Add(1)
 		s.clients.Go(func() {
 			defer s.running.Add(-1)
+			s.waiters.enter(m.Name)
 			if s.build(lockContexts[i], m) {
 				// Clients start at distinct instants, even without a stagger.
 				start := m.Workload.StartOf(i, m.TTL) + time.Duration(i+1)*time.Microsecond

@@ -31,7 +31,7 @@ func summarizeRun(r reports.Run, story reports.Story) view.Summary {
 func summarizeCause(s view.Summary, r reports.Run, cause reports.Explained, isFirst bool) view.Summary {
 	s.Label, s.Class = cause.Label(), cmp.Or(string(cause.Severity), s.Class)
 	s.Calls, s.Fix = displayTexts(sourceOf(cause)), displayText(cause.Do)
-	facts := paragraphs(cause.Sentence, cause.Harm)
+	facts := paragraphs(cause.Sentence, cause.Harm, cause.Source.Note)
 	if cause.Expected && isFirst { // a demonstration, in which the outcome matters most
 		s.Subject += ": expected by this scenario"
 		s.Facts = slices.Concat(s.Facts, facts)

@@ -26,7 +26,7 @@ var (
 	bugEntry      = regexp.MustCompile(`(?ms)^ *BUG  .*?^ +Replay: .*?$`)
 	violationLine = regexp.MustCompile(`VIOLATION (.*)`)
 	// firstBugSource matches from the headline to the source line of the first bug.
-	firstBugSource = regexp.MustCompile(`FAILED  .*\n *\n *BUG  .*\n +(?:key set )?at (\S+):(\d+) `)
+	firstBugSource = regexp.MustCompile(`FAILED  .*\n *\n *BUG  .*\n +(?:[a-z ]+ )?at (\S+):(\d+) `)
 )
 
 // outcome is what a front end has answered.

@@ -16,7 +16,7 @@ func (s *session) publish() {
 	g.Suite.Name = s.t.Name()
 	for _, d := range g.Defects {
 		if c := s.report.Case(d); c.File == "" {
-			c.File = outfile.WorkspaceSource(startDir, d.Violation.Calls)
+			c.File = outfile.WorkspaceSource(startDir, d.Violation.Where().Calls)
 		}
 	}
 	var err error

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/divergence"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -20,16 +22,14 @@ const maxReplayTime = time.Second
 // timelineWidth is the width of a timeline in a job summary.
 const timelineWidth = 120
 
-const notDeterministic = "This run is not reproducible: the same seed gave a different history. " +
-	"The lock depends on something that cannot be seeded: math/rand/v2 (math/rand is seeded), " +
-	"map iteration order, a select with several ready cases, or a race between its goroutines."
+const notDeterministic = "This run is not reproducible: the same seed gave a different history."
 
 // replayDefects runs the case of each failing defect again, to check that it is reproducible
 // and to get its history. With -artifacts it does so for the other defects too. It returns
 // lines to print below the report.
 func (s *session) replayDefects() []string {
 	var notes []string
-	keep, replayed, differs := flagValue("test.artifacts") == "true", map[int]bool{}, false
+	keep, replayed, difference := flagValue("test.artifacts") == "true", map[int]bool{}, ""
 	for _, d := range s.report.Defects {
 		c, from := s.report.Case(d), s.origins[d.Index]
 		if s.Servers != nil { // its runs are not deterministic, and were stored as they ran
@@ -44,7 +44,9 @@ func (s *session) replayDefects() []string {
 		replayed[d.Index] = true
 		res, err := s.runner.Run(s.t.Context(), from.job, true)
 		same := err == nil && res.HistorySHA256 == c.Run.HistorySHA256
-		differs = differs || !same && c.Run.HistorySHA256 != ""
+		if !same && c.Run.HistorySHA256 != "" && difference == "" {
+			difference = strings.TrimSpace(notDeterministic + " " + s.differenceOf(from.job, res.Recorded))
+		}
 		if !same {
 			res.Recorded = nil // it would not match the verdict
 		}
@@ -60,10 +62,20 @@ func (s *session) replayDefects() []string {
 			notes = append(notes, "Report: "+path)
 		}
 	}
-	if differs {
-		notes = append(notes, notDeterministic)
+	if difference != "" {
+		notes = append(notes, difference)
 	}
 	return notes
+}
+
+// differenceOf runs a job once more, and describes how it differs from an earlier replay, if it does. The
+// history of the original run is not kept.
+func (s *session) differenceOf(job store.Job, earlier *history.History) string {
+	again, err := s.runner.Run(s.t.Context(), job, true)
+	if err != nil || earlier == nil || again.Recorded == nil {
+		return ""
+	}
+	return reports.Printable(divergence.Describe(earlier.Events, again.Recorded.Events))
 }
 
 // save stores a run in dir and returns the path of its HTML report.

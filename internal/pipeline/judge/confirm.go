@@ -167,7 +167,7 @@ func byIdentity(all []checker.Found) map[string]checker.Found {
 }
 
 func recallViolation(v, old checker.Found) checker.Found {
-	v.Shown, v.Calls, v.Schedule = old.Shown, old.Calls, old.Schedule
+	v.Shown, v.Calls, v.Source, v.Schedule = old.Shown, old.Calls, old.Source, old.Schedule
 	if strings.HasPrefix(old.Summary, v.Summary) { // confirmation may have added a note
 		v.Summary = old.Summary
 	}

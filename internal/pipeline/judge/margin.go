@@ -115,7 +115,7 @@ func rateMargin(c *Case) (all []rating) {
 			Title: c.Margin.title(), Fix: c.Margin.advice(),
 		}
 		if len(all) == 0 {
-			v.Ops, v.Calls, v.Schedule = replayed.Ops, replayed.Calls, replayed.Schedule
+			v.Ops, v.Calls, v.Source, v.Schedule = replayed.Ops, replayed.Calls, replayed.Source, replayed.Schedule
 		}
 		f := Finding{Lock: c.Lock, Scenario: c.Scenario, Check: MarginCheck, Kind: v.Kind}
 		all = append(all, rating{Finding: f, Violation: v, Severity: v.Severity, State: New})
