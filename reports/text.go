@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
@@ -97,6 +98,12 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 		p.addWrapped("", Plainly(r))
 	}
 	s := p.addCauses(r)
+	var diagram []string
+	if h != nil && len(h.Events) > 0 {
+		gathered := facts.Gather(Tame(h))
+		p.fencing(gathered)
+		diagram = DiagramOf(gathered, incident.Drawn(r), p.width, opt.Color)
+	}
 	if !compact && len(s.Violations) > 1 {
 		p.add("", "All violations")
 		for _, v := range s.Violations {
@@ -106,7 +113,7 @@ func (p *page) run(r Run, h *history.History, opt TextOptions) {
 	if !compact || slices.ContainsFunc(s.Causes, func(x Explained) bool { return x.Check == checks.Linearizability }) {
 		p.contradiction(r, h)
 	}
-	if diagram := Diagram(h, incident.Drawn(r), p.width, opt.Color); len(diagram) > 0 {
+	if len(diagram) > 0 {
 		p.add("")
 		p.add(diagram...)
 	}

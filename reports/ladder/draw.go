@@ -112,7 +112,7 @@ func (d *Ladder) Draw(p Pen) {
 		p.Say(Text{Words, 10, true, Middle, x, 16, text.Clip(reports.Printable(lane), longestLane)})
 		p.Line(Muted, 1, nil, Point{x, header - 4}, Point{x, d.Height - 8})
 	}
-	for _, a := range d.holds {
+	for _, a := range slices.Concat(d.holds, d.later) {
 		d.hold(p, a)
 	}
 	for _, x := range d.pauses {

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/view/fencing"
 	"github.com/holdfast-io/holdfast/internal/view/incident"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -46,6 +47,9 @@ type sequence struct {
 	lanes  []string
 	steps  []step
 	pauses []facts.Fault
+	// fenced are the requests that lead to a rejected write, and later the further holds that it takes to explain it.
+	fenced []fencing.Request
+	later  []*facts.Acquisition
 }
 
 // Of lays out the diagram of a run, or of one incident of its most severe cause. Time runs downward and is not to
@@ -58,8 +62,9 @@ func Of(gathered *facts.Facts, results []checker.Result) (*Ladder, bool) {
 	if len(s.holds) == 0 {
 		return nil, false
 	}
+	s.findRejection()
 	s.lanes = []string{serviceLane}
-	for _, a := range s.holds {
+	for _, a := range slices.Concat(s.holds, s.later) {
 		if !slices.Contains(s.lanes, a.Client) {
 			s.lanes = append(s.lanes, a.Client)
 		}
@@ -74,6 +79,7 @@ func Of(gathered *facts.Facts, results []checker.Result) (*Ladder, bool) {
 		s.leaseEnds(a)
 	}
 	s.arrivals()
+	s.laterHolds()
 	slices.SortStableFunc(s.steps, func(a, b step) int { return cmp.Compare(a.t, b.t) })
 	return newLadder(s, wide), true
 }
@@ -307,6 +313,10 @@ func (s *sequence) arrivals() {
 			s.overwritten(w)
 		default:
 			continue
+		}
+		i := slices.IndexFunc(s.fenced, func(r fencing.Request) bool { return r.Index == w.Index })
+		if isLostUpdate := w.Applied && st.alarm; i >= 0 && !isLostUpdate {
+			st.fence(s.fenced[i])
 		}
 		s.steps = append(s.steps, st)
 	}

@@ -158,7 +158,9 @@ func TestStories(t *testing.T) {
 		want           []string
 	}{
 		{"kleppmann-gc-pause", "basic", []string{"get lease", "paused", "c1's lease expires", "get lease", "version 1", "resumes", "version 3 over 2, had read 0: LOST UPDATE", "release: failed"}},
-		{"kleppmann-fencing", "basic+fence", []string{"ok, token 1", "paused", "ok, token 2", "write, token 2", "resumes", "write, token 1", "REJECTED: fence 1 is older than 4"}},
+		{"kleppmann-fencing", "basic+fence", []string{"ok, token 1", "paused", "ok, token 2", "write, token 2",
+			"new lease, token 3", "new lease, token 4", "accepted, highest token 4", "resumes", "write, token 1",
+			"REJECTED: token 1 is older than 4"}},
 		{"kleppmann-clock-jump", "redlock", []string{"clock: n3 clock jumps 2 TTL forward", "c1's key expires on n3", "get lease", "version 2 over 1, had read 0: LOST UPDATE"}},
 		{"crash-restart-amnesia", "basic", []string{"kill: n1 killed, restarts empty", "n1 loses c1's key", "version 2 over 1, had read 0: LOST UPDATE"}},
 		{"delayed-write", "basic", []string{"release", "get lease", "version 8 over 7, had read 0: LOST UPDATE"}},
