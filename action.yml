@@ -20,8 +20,8 @@ inputs:
     default: .
   args:
     description: >-
-      Additional arguments for holdfast gate. Start with --suite auto, which fails only on bugs.
-      Without --suite, the gate runs holdfast.yaml or the standard suite, and fails on every new finding.
+      Additional arguments for holdfast gate. Pass --suite auto, which tests the lock and fails on bugs,
+      or --quick for a tenth of it. Without either, the gate may only compare runs with their scenarios' expectations.
     default: ""
   quick:
     description: >-

@@ -16,8 +16,8 @@ const (
 	// SuiteAuto runs the scenarios that fit the lock, whose quorum, readers, permits, renewal
 	// and fencing tokens are detected. By default only bugs fail it.
 	SuiteAuto = "auto"
-	// SuiteLease is for a lock with a TTL on one Redis. By default every finding fails it,
-	// design limits included. The same holds for the following suites.
+	// SuiteLease is a fixed list for a lock with a TTL on one Redis. Prefer SuiteAuto, which tests more. By
+	// default every finding fails it, design limits included. The same holds for the following suites.
 	SuiteLease = "lease"
 	// SuiteFenced is SuiteLease plus a long pause with a resource that checks fencing tokens.
 	SuiteFenced = "fenced"

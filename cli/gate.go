@@ -52,13 +52,11 @@ bounds that are harsher by that margin, whatever --fail-on and the baseline say.
 
 func newGate(io streams) *cobra.Command {
 	var f gateFlags
-	standard := `every scenario against the locks
-it applies to, or against the locks named by --lock. A lock in another language, named
-by its adapter file, runs the scenarios that a correct lock passes (docs/how-to/adapters.md).
+	which := `Name a built-in lock or an adapter's file with --lock (docs/how-to/adapters.md).
 To gate your own Go lock, write a short main program (docs/how-to/your-own-lock.md).`
 	if io.deps.own != nil {
-		standard = `the scenarios that go test runs
-against your locks, with three seeds. If their Config has SuiteAuto, that is the default.`
+		which = `It tests your locks, or those named by --lock. If their Config has SuiteAuto,
+--suite auto is the default.`
 	}
 	cmd := &cobra.Command{
 		Use:   "gate",
@@ -67,14 +65,15 @@ against your locks, with three seeds. If their Config has SuiteAuto, that is the
 a fault search, and fails on bugs. Availability issues and design limits are listed,
 and fail the gate only with --fail-on.
 
-A gate runs a suite of locks, scenarios and seeds, and compares the results with the
-scenarios' expectations and with a baseline of known findings. A finding is identified
-by its defect in the suite auto, and otherwise by its lock, scenario, check and kind,
-never by its seed. A new finding fails the gate;
-a baseline finding that no longer occurs is reported. Runs are never retried.
+` + which + `
 
-The suite is read from --config, or from holdfast.yaml if it exists. Without a
-file, the built-in suite "standard" is used: ` + standard + `
+--quick runs about a tenth of that suite. A baseline lists the findings that you accept:
+a new finding fails the gate, and one that no longer occurs is reported. Runs are never
+retried.
+
+Any other suite only compares each run with what its scenario expects, so a lock with
+bugs can pass it (docs/reference/suites.md). Without --suite, the gate reads --config, or
+holdfast.yaml if it exists, or else runs the suite "standard".
 
 ` + marginHelp + `
 
@@ -85,12 +84,11 @@ Runs skipped because --budget expired count as unknown, never as passed.
 
 Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown result,
 12 harness error, 64 usage error. 10 takes precedence over 12, and 12 over 11.`,
-		Example: `  holdfast gate --suite auto --lock redislock
-  holdfast gate --suite auto --lock redislock --fail-on availability
-  holdfast gate
-  holdfast gate --lock redislock --suite quick --baseline holdfast.baseline.json --update-baseline
-  holdfast gate --config holdfast.yaml --shard 1/4 -o shard-1.json --junit shard-1.xml
-  holdfast gate --suite thorough --budget 2m --format markdown`,
+		Example: `  holdfast gate --suite auto --lock watchdog
+  holdfast gate --suite auto --lock reference --fail-on availability
+  holdfast gate --quick --lock orders.yaml
+  holdfast gate --suite auto --lock orders.yaml --baseline holdfast.baseline.json --update-baseline
+  holdfast gate --suite auto --lock orders.yaml --shard 1/4 -o shard-1.json --junit shard-1.xml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			g, err := f.gate(cmd, io.deps)
@@ -102,7 +100,7 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	}
 	fl := cmd.Flags()
 	fl.StringVar(&f.config, "config", "", "suite file (default: "+gate.FileName+" if it exists)")
-	fl.StringVar(&f.suite, "suite", gate.Standard, "built-in suite to use when there is no suite file: "+strings.Join(suiteNames(), ", "))
+	fl.StringVar(&f.suite, "suite", gate.Standard, "auto judges a lock; these only compare expectations: "+strings.Join(gate.Names(), ", "))
 	fl.StringSliceVar(&f.locks, "lock", nil, "run only these locks (comma-separated), or a group: all, libraries, baselines, mutants")
 	failOnFlag(cmd, &f.failOn, "bug for --suite auto, otherwise limit")
 	fl.IntVar(&f.seeds, "seeds", 0, "number of seeds, overriding the suite's")

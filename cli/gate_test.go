@@ -3,7 +3,10 @@ package cli
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
 )
 
 // failing is a suite with new findings: no built-in scenario is about the lock.
@@ -36,4 +39,16 @@ func read(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(b)
+}
+
+func TestAPassOfExpectationsNamesTheGateThatJudges(t *testing.T) {
+	const command = "holdfast gate --suite auto --lock watchdog"
+	passing := oneRun(t, "watchdog", "calm")
+	for _, format := range []string{"text", "markdown"} {
+		invoke(t, "gate", "--config", passing, "--out=", "--format", format).want(t, 0, "only compared", command)
+	}
+	r := invoke(t, "gate", "--config", write(t, "suite.yaml", failing), "--out=").want(t, reports.ExitViolation)
+	if strings.Contains(r.out, "only compared") {
+		t.Errorf("a failure is called a pass:\n%s", r.out)
+	}
 }

@@ -39,6 +39,9 @@ func (g *Gate) Markdown(w io.Writer, limit int) error {
 	if text := g.coverage(); text != "" {
 		blocks[0].lines = append(blocks[0].lines, "", "Covered: "+md(text)+".")
 	}
+	if command := g.judgingCommand(); command != "" {
+		blocks[0].lines = append(blocks[0].lines, "", onlyExpectations+" "+mdCode(command))
+	}
 	blocks = append(blocks, g.defectDetails()...)
 	blocks = append(blocks, g.groupTable())
 	if _, err := io.WriteString(w, fit(blocks, limit)); err != nil {

@@ -74,6 +74,28 @@ func (p *page) suiteResult(g *Gate, opt TextOptions) {
 		p.add("")
 	}
 	p.gateFooter(g)
+	if command := g.judgingCommand(); command != "" {
+		p.add("")
+		p.addWrapped("", onlyExpectations)
+		p.add("  " + command)
+	}
+}
+
+const onlyExpectations = "This suite has only compared each run with what its scenario expects, " +
+	"so a lock with bugs can pass it. To judge the lock:"
+
+// judgingCommand returns the command that looks for bugs, if the gate has passed by comparing expectations.
+func (g *Gate) judgingCommand() string {
+	isCompared := func(c Case) bool { return c.Run != nil && c.Margin == nil && c.TimeLimitNanos == 0 }
+	hasPassed := g.Mode == judge.ModeGate && g.ExitCode == ExitExpected
+	if !hasPassed || !slices.ContainsFunc(g.Cases, isCompared) {
+		return ""
+	}
+	lock := "LOCK"
+	if name, one := g.onlyLock(); one {
+		lock = text.ShellQuote(Printable(clip(name)))
+	}
+	return AsCalled("holdfast gate --suite auto --lock ") + lock
 }
 
 func (p *page) paintedResult(g *Gate) string {

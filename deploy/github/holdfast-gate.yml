@@ -1,6 +1,6 @@
-# Copy to .github/workflows/ in a repository with a holdfast.yaml at its root. The suite
-# can name the locks compiled into the program installed below. A lock in your own
-# repository is not one of them: run its go test in CI instead (docs/how-to/go-test.md).
+# Copy to .github/workflows/ and replace orders.yaml with the file of your lock's
+# adapter (docs/how-to/adapters.md). Add the steps that install what it needs. For a lock in
+# Go, run its go test in CI instead (docs/how-to/go-test.md).
 # The shards run the suite. The last job merges their results and writes the job summary
 # and the annotations; require that job in branch protection. It counts a missing shard
 # as unknown, never as passed, and rejects results from another run of the workflow.
@@ -31,7 +31,8 @@ jobs:
       - run: go install github.com/holdfast-io/holdfast/cmd/holdfast@latest
       # Only the last job reports, so that findings are not reported twice.
       - run: >-
-          holdfast gate --shard "${{ matrix.shard }}/${{ strategy.job-total }}" --budget 10m
+          holdfast gate --suite auto --lock orders.yaml
+          --shard "${{ matrix.shard }}/${{ strategy.job-total }}" --budget 10m
           --annotations=false --summary "" -o "shard-${{ matrix.shard }}.json"
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }} # especially when the gate has failed

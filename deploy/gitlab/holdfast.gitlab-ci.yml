@@ -1,7 +1,6 @@
 # Copy into .gitlab-ci.yml. PROGRAM is the Go main package that registers your locks
 # (docs/how-to/your-own-lock.md). The merge request shows new and fixed findings by
-# comparing with the target branch, so the job runs there too. To run your own
-# holdfast.yaml, remove --suite auto.
+# comparing with the target branch, so the job runs there too.
 holdfast:
   image: golang:1.26
   rules:

@@ -4,6 +4,9 @@
 # merge.yaml can reject older ones. To rerun the gate, delete the job and apply this
 # file again.
 #
+# A suite file only compares runs with their scenarios' expectations. To judge a lock,
+# replace --config below with --suite auto --lock LOCK.
+#
 # Exit codes 10 (new finding) and 64 (usage error) fail the job without a retry. 11
 # (unknown) fails its shard immediately, because a retry would give the same result. 12
 # (harness error) is retried.

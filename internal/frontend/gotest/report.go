@@ -131,6 +131,10 @@ func (s *session) hints() []string {
 	if s.filtered && s.report.ExitCode == judge.ExitExpected {
 		all = append(all, "This is not the whole suite: subtests were left out by -run or -skip.")
 	}
+	if s.report.Mode == judge.ModeTest && s.Suite != "" && s.report.ExitCode == judge.ExitExpected {
+		all = append(all, "This suite has only run a fixed list of scenarios and a part of the fault search. "+
+			"To judge the lock, use holdfast.SuiteAuto.")
+	}
 	if slices.ContainsFunc(s.report.NotTested, func(g judge.Gap) bool { _, ok := g.Finding(); return ok && g.State == judge.New }) {
 		all = append(all, fmt.Sprintf("An unknown result is not a pass. To accept it, set Config.Baseline and run go test with %s=1.", acceptVariable))
 	}
