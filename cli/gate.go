@@ -100,7 +100,8 @@ Exit codes, for every format: 0 no new findings, 10 new finding, 11 unknown resu
 	}
 	fl := cmd.Flags()
 	fl.StringVar(&f.config, "config", "", "suite file (default: "+gate.FileName+" if it exists)")
-	fl.StringVar(&f.suite, "suite", gate.Standard, "auto judges a lock; these only compare expectations: "+strings.Join(gate.Names(), ", "))
+	fl.StringVar(&f.suite, "suite", gate.Standard,
+		"auto judges a lock; these only compare expectations: "+strings.Join(gate.Names(), ", "))
 	fl.StringSliceVar(&f.locks, "lock", nil, "run only these locks (comma-separated), or a group: all, libraries, baselines, mutants")
 	failOnFlag(cmd, &f.failOn, "bug for --suite auto, otherwise limit")
 	fl.IntVar(&f.seeds, "seeds", 0, "number of seeds, overriding the suite's")

@@ -14,12 +14,14 @@ import (
 func fenced(highest uint64, refused string) string {
 	s := newScript("kleppmann-fencing", "basic+fence")
 	first := uint64(1)
-	s.at(0, history.Event{Resource: &history.Resource{Client: "c1", Acq: 1, F: history.Read, Fence: &first, Applied: true}})
+	early := history.Resource{Client: "c1", Acq: 1, F: history.Read, Fence: &first, Applied: true}
+	s.at(0, history.Event{Resource: &early})
 	for token := first + 1; token <= highest; token++ {
 		read := history.Resource{Client: "c2", Acq: int(token), F: history.Read, Fence: new(token), Applied: true}
 		s.at(float64(token), history.Event{Resource: &read})
 	}
-	s.at(99, history.Event{Resource: &history.Resource{Client: "c1", Acq: 1, F: history.Write, Fence: &first, Refused: refused}})
+	late := history.Resource{Client: "c1", Acq: 1, F: history.Write, Fence: &first, Refused: refused}
+	s.at(99, history.Event{Resource: &late})
 	p := newPage(TextOptions{})
 	p.fencing(facts.Gather(s.h))
 	return strings.Join(strings.Fields(strings.Join(p.lines, " ")), " ")

@@ -41,7 +41,8 @@ type origins struct {
 
 // callersOf replays the run that produced want, which takes as long as the original, to find the call
 // stack that sent each command. The other arguments are as in [runs.Kit.PlayScenario].
-func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, want *history.History) (*origins, error) {
+func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+	want *history.History) (*origins, error) {
 	if want == nil {
 		return nil, errors.New("cannot find callers: the run has no history")
 	}

@@ -28,7 +28,8 @@ func unexpected(run reports.Run) []checker.Result {
 
 // findCallers replays a run to find the calls that sent each command. It returns nil if the
 // run only probes the lock, or if it only shows design limits.
-func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run reports.Run, h *history.History) *origins {
+func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+	run reports.Run, h *history.History) *origins {
 	if j.Probe != "" {
 		return nil
 	}

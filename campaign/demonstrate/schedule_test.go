@@ -196,7 +196,10 @@ func TestLockFrames(t *testing.T) {
 
 func TestSourceLinesSkipASharedHelper(t *testing.T) {
 	helper := frame{File: "lock.go", Line: 5}
-	got := withoutHelpers(map[int]callStack{1: {helper, {File: "lock.go", Line: 20}}, 2: {helper, {File: "lock.go", Line: 40}}})
+	got := withoutHelpers(map[int]callStack{
+		1: {helper, {File: "lock.go", Line: 20}},
+		2: {helper, {File: "lock.go", Line: 40}},
+	})
 	if got[1].line() != "lock.go:20" || got[2].line() != "lock.go:40" {
 		t.Errorf("lines are %v", got)
 	}

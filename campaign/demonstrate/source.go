@@ -211,7 +211,8 @@ func (o *origins) whyNot(i int) string {
 	if o.difference != "" && i >= o.agreed {
 		return "the replay that finds it differs from the run. " + o.difference
 	}
-	return cmp.Or(o.silent, "the Redis client wrote on a goroutine of its own, and no single line of the lock waited for it.")
+	return cmp.Or(o.silent,
+		"the Redis client wrote on a goroutine of its own, and no single line of the lock waited for it.")
 }
 
 // firstSentIn returns the first command with a stack that was sent during a kind of call, or -1.

@@ -106,11 +106,13 @@ func TestSource(t *testing.T) {
 		want                 string
 	}{
 		{"a command", "slow-work", checker.ForeignDelete, flawed{steals: true}, deletes},
-		{"a run that no replay repeats", "slow-work", checker.ForeignDelete, flawed{steals: true, token: unseededToken}, deletes},
+		{"a run that no replay repeats", "slow-work", checker.ForeignDelete,
+			flawed{steals: true, token: unseededToken}, deletes},
 		{"a wrong answer", "calm", checker.TooLate, flawed{overstates: true},
 			"acquire at | n, err := l.client.Eval(ctx, takeAndCount, keys, id, l.env.TTL.Milliseconds()).Int() | "},
 		{"a call without a command", "calm", checker.Orphan, flawed{keeps: true},
-			"release at | func (h *flawedLease) Release(ctx context.Context) error { | No command of this release reached a node."},
+			"release at | func (h *flawedLease) Release(ctx context.Context) error { | " +
+				"No command of this release reached a node."},
 	} {
 		if got := sourceOf(t, settled(t, c.scenario, c.lock.spec()), c.kind); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
@@ -144,7 +146,10 @@ func TestUUIDsAreSeeded(t *testing.T) {
 
 func TestAMissingLineHasItsReason(t *testing.T) {
 	o := &origins{difference: "A key is named otherwise.", agreed: 5}
-	for i, want := range map[int]string{4: "a goroutine of its own", 5: "differs from the run. A key is named otherwise."} {
+	for i, want := range map[int]string{
+		4: "a goroutine of its own",
+		5: "differs from the run. A key is named otherwise.",
+	} {
 		if got := o.ofCommand("at", i); !strings.Contains(got.Note, want) || got.Calls != nil {
 			t.Errorf("event %d: %+v, want %q", i, got, want)
 		}

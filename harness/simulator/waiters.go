@@ -130,7 +130,8 @@ func (w *waiters) of(callers map[int][]uintptr) map[int][]runtime.Frame {
 // find returns the stack of the goroutine that waits for the writer. That is its parent, if the parent is
 // still in the function that started it. Otherwise it is where the client waits in the library,
 // or nil if there are several such places: a wrong line is worse than none.
-func (w *waiters) find(client, library string, writer goroutines.Goroutine, live map[uint64]goroutines.Goroutine) []runtime.Frame {
+func (w *waiters) find(client, library string, writer goroutines.Goroutine,
+	live map[uint64]goroutines.Goroutine) []runtime.Frame {
 	if parent := foreign(live[writer.Parent].Frames()); len(parent) > 0 && parent[0].Function == writer.Creator {
 		return parent
 	}

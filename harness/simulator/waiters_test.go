@@ -29,7 +29,8 @@ func TestTheWaiterIsTheWritersParent(t *testing.T) {
 		releaseWithConn(func() { waiter = newWaiters().find("c1", "client", goroutines.Current(), goroutines.Live()) })
 	})
 	isRelease := func(f runtime.Frame) bool {
-		return strings.HasSuffix(f.Function, ".releaseWithConn") && strings.HasSuffix(f.File, "waiters_test.go") && f.Line > 0
+		return strings.HasSuffix(f.Function, ".releaseWithConn") &&
+			strings.HasSuffix(f.File, "waiters_test.go") && f.Line > 0
 	}
 	if err != nil || slices.IndexFunc(waiter, isRelease) != 1 {
 		t.Errorf("error %v, stack %+v", err, waiter)

@@ -33,10 +33,11 @@ func (s *sequence) laterHolds() {
 		case i < 0:
 			omitted = append(omitted, r)
 		default:
-			grant := fmt.Sprintf("new lease, token %d", *r.Fence)
+			grant := step{t: s.later[i].Done, from: serviceLane, to: r.Client, reply: true}
+			grant.words = fmt.Sprintf("new lease, token %d", *r.Fence)
 			request := step{t: r.T, from: r.Client, to: storageLane}
 			request.fence(r)
-			s.steps = append(s.steps, step{t: s.later[i].Done, from: serviceLane, to: r.Client, words: grant, reply: true}, request)
+			s.steps = append(s.steps, grant, request)
 		}
 	}
 	if len(omitted) > 0 {

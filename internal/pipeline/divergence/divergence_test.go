@@ -9,7 +9,8 @@ import (
 
 func TestDescribe(t *testing.T) {
 	set := func(at int64, node, key, reply string) []history.Event {
-		return []history.Event{{T: at, Server: &history.Server{Client: "c1", Cmd: "SET", Node: node, Key: key, Reply: reply}}}
+		command := history.Server{Client: "c1", Cmd: "SET", Node: node, Key: key, Reply: reply}
+		return []history.Event{{T: at, Server: &command}}
 	}
 	run := set(1e6, "n1", "lock:a", "OK")
 	if got := Describe(run, set(1e6, "n1", "lock:a", "OK")); got != "" {
