@@ -13,11 +13,11 @@ require (
 	github.com/go-sql-driver/mysql v1.9.3
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/goccy/go-yaml v1.19.2
+	github.com/google/uuid v1.6.0
 	// The oldest supported version, because users get at least this one. Earlier ones draw their
 	// backoff from a private random source that cannot be seeded, so runs would not be reproducible.
 	// Since v9.23 every package that names a client takes six times as long to compile, as
 	// weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
-	github.com/google/uuid v1.6.0
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/klauspost/compress v1.18.7
 	github.com/moby/moby/api v1.56.1
