@@ -14,15 +14,15 @@ require (
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/goccy/go-yaml v1.19.2
 	github.com/google/uuid v1.6.0
-	// The oldest supported version, because users get at least this one. Earlier ones draw their
-	// backoff from a private random source that cannot be seeded, so runs would not be reproducible.
-	// Since v9.23 every package that names a client takes six times as long to compile, as
-	// weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/klauspost/compress v1.18.7
 	github.com/moby/moby/api v1.56.1
 	github.com/moby/moby/client v0.6.2
 	github.com/ncruces/go-sqlite3 v0.37.0
+	// The oldest supported version, because users get at least this one. Earlier ones draw their
+	// backoff from a private random source that cannot be seeded, so runs would not be reproducible.
+	// Since v9.23 every package that names a client takes six times as long to compile, as
+	// weak.Pointer[Client] makes 1,452 wrappers of its methods in each.
 	github.com/redis/go-redis/v9 v9.20.0
 	github.com/redis/rueidis v1.0.79
 	github.com/rs/zerolog v1.33.0

@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -84,6 +85,9 @@ func (p *page) suiteResult(g *Gate, opt TextOptions) {
 const onlyExpectations = "This suite has only compared each run with what its scenario expects, " +
 	"so a lock with bugs can pass it. To judge the lock:"
 
+// lockFlag finds the lock in a replay command, as a word of the shell. For an adapter that is its file, not its name.
+var lockFlag = regexp.MustCompile(` --lock ((?:'[^']*'|\\'|[^ '])+)`)
+
 // judgingCommand returns the command that looks for bugs, if the gate has passed by comparing expectations.
 func (g *Gate) judgingCommand() string {
 	isCompared := func(c Case) bool { return c.Run != nil && c.Margin == nil && c.TimeLimitNanos == 0 }
@@ -92,8 +96,10 @@ func (g *Gate) judgingCommand() string {
 		return ""
 	}
 	lock := "LOCK"
-	if name, one := g.onlyLock(); one {
-		lock = text.ShellQuote(Printable(clip(name)))
+	if _, one := g.onlyLock(); one {
+		if m := lockFlag.FindStringSubmatch(g.Cases[0].Repeat); m != nil {
+			lock = Printable(clip(m[1]))
+		}
 	}
 	return AsCalled("holdfast gate --suite auto --lock ") + lock
 }

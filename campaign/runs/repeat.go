@@ -55,4 +55,9 @@ func Repeat(j store.Job) string {
 }
 
 // Quote quotes a word for the shell, if necessary.
-func Quote(s string) string { return text.ShellQuote(s) }
+func Quote(s string) string {
+	if s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_+./:@") == "" {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
