@@ -107,7 +107,7 @@ func (l *lock) open(addresses []string) error {
 	defer cancel()
 	a, err := l.ask(ctx, mainThread, protocol.Open, append([]string{l.env.Name, protocol.Milliseconds(l.env.TTL)}, addresses...)...)
 	if err == nil && a.Word != protocol.OK {
-		err = fmt.Errorf("it failed to open the lock: %s %s", a.Word, a.Text)
+		err = fmt.Errorf("%w: %s %s", impl.ErrNotOpened, a.Word, a.Text)
 	}
 	return err
 }

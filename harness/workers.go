@@ -10,10 +10,12 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness/blame"
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -181,9 +183,12 @@ func (r *procRun) exited(name string, err error) {
 	if early {
 		r.run.Recorder.Record(history.Event{Op: &history.Op{Process: -1, Client: name, F: history.Crash, Type: history.Note}})
 	}
+	before, refusal, isRefused := strings.Cut(w.stderr.String(), refusalPrefix)
 	switch lock := blame.Process(w.cmd.ProcessState, w.stderr.String()); {
 	case lock != nil:
 		err = lock
+	case isRefused:
+		err = fmt.Errorf("%w\n%s%w", err, before, play.Refusal{Err: errors.New(refusal)})
 	case w.stderr.String() != "":
 		err = fmt.Errorf("%w\n%s", err, w.stderr)
 	}

@@ -60,6 +60,9 @@ var (
 // cannot be canceled. Commands that the library sends afterwards still belong to that call.
 var ErrUnanswered = errors.New("it has not answered")
 
+// ErrNotOpened is wrapped by the error of an adapter that is running, but whose library has rejected the lock.
+var ErrNotOpened = errors.New("it failed to open the lock")
+
 // ErrNoLease is reported when Acquire returns neither a lease nor an error.
 var ErrNoLease = errors.New("the lock's Acquire returned neither a lease nor an error: return ErrNotObtained where it is taken")
 

@@ -160,8 +160,9 @@ func (x *searcher) callPlan(op string, state callState, whose string) plan {
 		}
 		state.arrange(triedCall{s, op, others("", x.findings.Nodes), max(x.probed.Permits, 1)})
 	})
-	if state.outwaits && x.allowsTTL(shortLeaseTTL) {
-		p.ttl = min(x.TTL, shortLeaseTTL)
+	_, isRefused := x.findings.refusals[ttlConfiguration(shortLeaseTTL)]
+	if state.outwaits && x.allowsTTL(shortLeaseTTL) && !isRefused {
+		p.setTTL(min(x.TTL, shortLeaseTTL), x.TTL)
 	}
 	p.triesCall = true
 	return p

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
@@ -61,6 +63,10 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 			"Declare them (keys, Config.Keys)", f.untraced))
 	}
 	search.Calls, search.Omitted = f.calls, append(search.Omitted, f.unjudged...)
+	for _, configuration := range slices.Sorted(maps.Keys(f.refusals)) {
+		why := judge.NotApplicable(configuration, f.refusals[configuration])
+		search.Omitted = append(search.Omitted, "part of the fault search: "+why)
+	}
 	search.Varies = f.Varies
 	if f.Varies {
 		search.Omitted = append(search.Omitted, varies)

@@ -104,7 +104,10 @@ func (s *sorter) recordUsual(got assessment) {
 }
 
 func (s *sorter) assess(p plan, r reports.Run) assessment {
-	of := judge.SearchPlan{MayRefuse: p.refusable || p.mayNotGrant, Drawn: p.drawn, Directed: p.directed, Usual: s.usual}
+	of := judge.SearchPlan{
+		MayRefuse: p.refusable || p.mayNotGrant, Reconfigures: p.configuration != "",
+		Drawn: p.drawn, Directed: p.directed, Usual: s.usual,
+	}
 	return assessment{of.Assess(r), r}
 }
 

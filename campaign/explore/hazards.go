@@ -29,8 +29,9 @@ func (x *searcher) hazardPlans() (plans []plan) {
 	add(isPlain && lock.Promises.Reentrant == "yes" && !renews, "a re-entry late in the lease", lateReentry)
 	add(x.findings.Topology == cluster.Single || lock.Quorum, "clocks that are behind the server's", x.slowClocks)
 	if ttl := oddTTLs[1]; x.allowsTTL(ttl) {
-		p := x.directedPlan("a TTL of "+ttl.String(), x.contendedLease)
-		p.ttl, p.refusable = ttl, true
+		p := x.directedPlan(ttlConfiguration(ttl), x.contendedLease)
+		p.setTTL(ttl, x.TTL)
+		p.refusable = true
 		plans = append(plans, p)
 	}
 	return plans

@@ -43,7 +43,7 @@ func (e Exploration) ttlPlans() (out []plan) {
 		base.Name += "-" + slugOf(ttl.String())
 		p := newPlan(base, fault{kind: fmt.Sprintf("a TTL of %v", ttl)})
 		p.scenario.Nemesis = nil
-		p.ttl = ttl
+		p.setTTL(ttl, e.TTL)
 		p.scenario.About = fmt.Sprintf("Work of almost a TTL, with %s; no faults.", p.describe())
 		out = append(out, p)
 	}
@@ -85,6 +85,9 @@ func (e Exploration) choices() []plan {
 					p.scenario.Workload.Stagger, p.faults[0].timed = nemesis.Span{}, true
 				}
 				p.mayNotGrant = n < 1
+				if !p.mayNotGrant {
+					p.configuration = fmt.Sprintf("retries set to %d", n)
+				}
 				p.scenario.About = fmt.Sprintf("The locks are built with %s.", p.describe())
 				out = append(out, p)
 			}
@@ -96,6 +99,7 @@ func (e Exploration) choices() []plan {
 		s.Workload.LockTokens = scenarios.Prefixes
 		p := newPlan(s, fault{kind: "tokens of which one is the beginning of the next"})
 		p.scenario.Nemesis = nil
+		p.configuration = p.describe()
 		p.scenario.About = fmt.Sprintf("The locks are given %s.", p.describe())
 		out = append(out, p)
 	}
@@ -152,6 +156,9 @@ func (e Exploration) nodeCounts(n int) []plan {
 		s.Nodes[cluster.Independent] = n
 		p := newPlan(s, fault{kind: fmt.Sprintf("%s, %s", text.Nodes(n), what)})
 		p.scenario.Nemesis = steps
+		if n != e.Nodes {
+			p.configuration = text.Nodes(n)
+		}
 		p.scenario.About = fmt.Sprintf("The lock on %s.", p.describe())
 		return p
 	}

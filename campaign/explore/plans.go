@@ -250,6 +250,9 @@ type plan struct {
 	ttl time.Duration
 	// refusable plans build the lock with a parameter that it should reject.
 	refusable bool
+	// configuration describes how the plan builds the lock, if that is valid and differs from the search's other runs.
+	// A lock may refuse it.
+	configuration string
 	// usual plans vary the calm base run, and are not made by [impatient].
 	usual bool
 	// staged plans come first in a short search, and are not paired; see [staged].
@@ -267,6 +270,16 @@ type plan struct {
 	// base is the run that the plan varies.
 	base *scenarios.Scenario
 }
+
+// setTTL makes the plan build the lock with ttl, in a search whose own TTL is own.
+func (p *plan) setTTL(ttl, own time.Duration) {
+	p.ttl = ttl
+	if ttl != own {
+		p.configuration = ttlConfiguration(ttl)
+	}
+}
+
+func ttlConfiguration(ttl time.Duration) string { return "a TTL of " + ttl.String() }
 
 func (p plan) cause() string {
 	if p.drawn {

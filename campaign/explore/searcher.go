@@ -75,7 +75,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 		base := x.baseRun(m)
 		p := newPlan(base, fault{kind: judge.NoFault})
-		p.ttl = m.ttl(x.TTL)
+		p.setTTL(m.ttl(x.TTL), x.TTL)
 		p.scenario.Nemesis, p.scenario.About = nil, base.About
 		x.plan(1)
 		res, err := x.runBase(ctx, p, true)
@@ -87,9 +87,16 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			continue
 		}
 		if m == calm && run.Error != "" && (h != nil || run.Failure == verdict.FailureNotBuilt) { // all other runs would fail too
-			return nil, fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
+			err := fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
+			if run.Refusal != "" {
+				err = calmRefusal{err, run.Refusal}
+			}
+			return nil, err
 		}
 		x.take(p, run)
+		if _, isRefused := x.findings.refusals[p.configuration]; isRefused {
+			continue
+		}
 		if m == calm {
 			x.requireEvidence(p, run)
 		}
@@ -285,6 +292,10 @@ func (x *searcher) take(p plan, r reports.Run) (clean bool) {
 	}
 	got := x.sorter.assess(p, r)
 	switch {
+	case got.Refused && p.configuration != "" && r.Refusal != "":
+		f.Refused++
+		f.refusals[p.configuration] = r.Refusal
+		return false
 	case got.Refused:
 		f.Refused++
 	case got.Failure != "" && len(p.faults) > 1 && !p.drawn && r.Failure == verdict.FailureNotInjected:

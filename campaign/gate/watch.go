@@ -53,7 +53,7 @@ func (w *watcher) cannotStart(j store.Job) bool {
 
 // neverStarted reports whether a lock's program failed before any call, as at a missing import.
 func neverStarted(r judge.Run) bool {
-	return r.Ops == 0 && strings.Contains(r.Error, "the adapter of "+r.Lock)
+	return r.Ops == 0 && strings.Contains(r.Error, "the adapter of "+r.Lock) && !judge.RefusesEvenNodes(r)
 }
 
 // isFirstOfLock reports whether no earlier job has the same lock.

@@ -160,7 +160,7 @@ func BuildLocks(entry impl.Spec, w scenarios.Workload, mark string, env impl.Env
 		env.Name = mark + name
 		lock, err := entry.New(env)
 		if err != nil {
-			return locks, err
+			return locks, asRefusal(entry, err)
 		}
 		locks = append(locks, lock)
 	}

@@ -36,6 +36,9 @@ type Result struct {
 	Err error
 	// Skipped is why the world could not run the scenario, if so.
 	Skipped string
+	// Refusal is the lock's error if it has rejected the run's configuration: its constructor failed, or every acquire
+	// did without sending a command.
+	Refusal string
 	// StoodStill is set if the run was skipped because it stalled. Its goroutines still exist and may
 	// hold mutexes.
 	StoodStill bool
@@ -136,6 +139,7 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 	r.Recorder.Observe(r.driver.Observe)
 
 	res := &Result{}
+	defer func() { res.Refusal = res.findRefusal() }()
 	if err := s.Begin(r.driver.Start); err != nil {
 		res.Err = errors.Join(err, r.driver.HealAll(), s.Close()) // no fault may strike a closed world
 		return res

@@ -137,7 +137,7 @@ func (r *Report) countsCauses() bool { return r.Mode != ModeGate && r.Mode != Mo
 
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
-	if _, excused := r.secondReleaseGap(c); excused || c.Run == nil || c.Suspected {
+	if _, excused := r.inapplicable(c); excused || c.Run == nil || c.Suspected {
 		return nil
 	}
 	if c.Margin != nil {
@@ -200,12 +200,13 @@ func (r *Report) evaluate(c *Case) []rating {
 		c.Findings = append(c.Findings, f.Finding)
 	}
 	gaps := r.Gaps(c)
+	_, isRefused := r.refusalGap(c)
 	switch {
 	case c.Run == nil:
 		c.Status = CaseSkipped
 	case in(New):
 		c.Status = CaseFailed
-	case c.Run.failed():
+	case c.Run.failed() && !isRefused:
 		c.Status = CaseError
 	case slices.ContainsFunc(gaps, func(g Gap) bool { return g.State != Known }):
 		c.Status = CaseUnknown

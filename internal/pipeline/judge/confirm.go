@@ -106,7 +106,7 @@ func Recall(now, stored Run) Run {
 	}
 	now.About, now.Expected = stored.About, stored.Expected
 	now.Error, now.Failure = cmp.Or(stored.Error, now.Error), stored.Failure
-	now.Triggers = stored.Triggers
+	now.Triggers, now.Refusal = stored.Triggers, stored.Refusal
 	now.Leaks, now.StoodStill = stored.Leaks, stored.StoodStill
 	now.Checks = slices.Clone(now.Checks)
 	for i, r := range now.Checks {

@@ -58,7 +58,7 @@ func (r *Report) Gaps(c *Case) []Gap {
 	if c.Margin != nil {
 		return marginGaps(c)
 	}
-	if gap, ok := r.secondReleaseGap(c); ok {
+	if gap, ok := r.inapplicable(c); ok {
 		return []Gap{gap}
 	}
 	gap := Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: "nothing proven", State: New, Runs: 1, Repeat: c.Repeat}

@@ -47,6 +47,8 @@ type Run struct {
 	Error string `json:"error,omitempty"`
 	// Failure classifies Error: interrupted, lock-not-built, fault-not-injected, or empty.
 	Failure string `json:"failure,omitempty"`
+	// Refusal is the lock's error if it has rejected the run's configuration, when it was built or in every acquire.
+	Refusal string `json:"refusal,omitempty"`
 	// StoodStill reports that the simulator abandoned the run because virtual time could not
 	// advance. Its goroutines remain in the process, so the process must not be reused.
 	StoodStill bool `json:"stood_still,omitempty"`

@@ -23,6 +23,8 @@ func (s Symptom) Name() string { return checks.Name(s.Check, s.Kind) + " " + str
 type SearchPlan struct {
 	// MayRefuse is true if the plan has a parameter that the lock may reject.
 	MayRefuse bool
+	// Reconfigures is true if it builds the lock with a valid configuration other than the search's own.
+	Reconfigures bool
 	// Drawn is true if its workload and faults are random.
 	Drawn bool
 	// Directed is true if it was built to show one kind of bug. Other plans show the limits that its fault runs into.
@@ -46,6 +48,9 @@ type Assessment struct {
 // Assess judges a run of the plan. Symptoms that no lock can avoid count only if the run has no
 // others, and then the run is excused.
 func (p SearchPlan) Assess(r Run) Assessment {
+	if p.Reconfigures && r.Refusal != "" {
+		return Assessment{Refused: true}
+	}
 	a := Assessment{Symptoms: symptomsOf(r)}
 	a.Refused = p.MayRefuse && (r.Failure == FailureNotBuilt || r.Error == "" && Grants(r) == 0 && len(a.Symptoms) == 0)
 	if !a.Refused {

@@ -1,0 +1,63 @@
+package play
+
+import (
+	"errors"
+
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+)
+
+// Refusal is an error that a lock's constructor has returned, as opposed to one of starting its adapter.
+type Refusal struct{ Err error }
+
+// Error returns the text of Err.
+func (r Refusal) Error() string { return r.Err.Error() }
+
+// Unwrap returns Err.
+func (r Refusal) Unwrap() error { return r.Err }
+
+// asRefusal marks an error of building a lock if it is the lock's own.
+func asRefusal(lock impl.Spec, err error) error {
+	if lock.File != "" && !errors.Is(err, impl.ErrNotOpened) {
+		return err
+	}
+	return Refusal{err}
+}
+
+// findRefusal returns the value of [Result.Refusal].
+func (r *Result) findRefusal() string {
+	if refusal, ok := errors.AsType[Refusal](r.Err); ok {
+		return errorText(refusal)
+	}
+	if r.Err != nil || r.History == nil {
+		return ""
+	}
+	return refusedAcquires(r.History)
+}
+
+// refusedAcquires returns the first error if every acquire failed before its deadline, without a command. Some
+// libraries take the TTL with each acquire, and can reject it only there.
+func refusedAcquires(h *history.History) (reason string) {
+	if !h.Header.Traced || len(h.Header.Untraced)+len(h.Header.Unsimulated) > 0 {
+		return ""
+	}
+	deadlines := map[int]*int64{}
+	for _, e := range h.Events {
+		switch op := e.Op; {
+		case e.Server != nil:
+			return ""
+		case op == nil || op.F != history.Acquire:
+		case op.Type == history.Invoke:
+			deadlines[op.Acq] = op.Deadline
+		default:
+			deadline := deadlines[op.Acq]
+			if timedOut := deadline != nil && e.T >= *deadline; timedOut || op.Type == history.OK {
+				return ""
+			}
+			if reason == "" {
+				reason = op.Error
+			}
+		}
+	}
+	return reason
+}
