@@ -95,18 +95,49 @@ func (f evidence) yesButUsedUp(c lockCall) (Found, bool) {
 		return Found{}, false
 	}
 	end, isKnown := f.serverEnd(c.hold, c.answer)
+	isUsedUp := c.To > facts.After(end, expiryTolerance) || f.tookWholeLease(c, end)
 	return f.wrongAnswer(YesButUsedUp, c, "%s's %s reported success at %s, but a majority had its token only until %s.",
-		c.Client, c.F, f.At(c.To), f.At(end)), isKnown && c.To > facts.After(end, expiryTolerance)
+		c.Client, c.F, f.At(c.To), f.At(end)), isKnown && isUsedUp
+}
+
+// tookWholeLease reports whether a call lasted a whole TTL, and its votes, which end at end, outlive it only by the
+// time that they took to reach the nodes. That is so if the lock gives each node one TTL to answer:
+//
+//	0      c1 asks n1, n2 and n3 at once
+//	0.002  n1 and n2 vote, TTL 10; n3 is silent
+//	10     the request to n3 times out, and c1 is told that it holds the lock
+//
+// A lock that reports some time left has measured it.
+func (f evidence) tookWholeLease(c lockCall, end int64) bool {
+	reportsTimeLeft := c.Until != nil && *c.Until > c.To
+	return c.To-c.From >= int64(f.History.Header.TTL) && f.IsNegligible(end-c.To) && !reportsTimeLeft
 }
 
 // mayHavePausedAfterVotes reports whether a pause may have come after the call had checked its time, which no lock can
-// prevent. That check follows the last vote, so a pause between two votes is no excuse.
+// prevent. That check follows the last vote, and the reply that completes the majority. So a pause is no excuse if it
+// ends before the last command, or begins before that reply is sent.
 func (f evidence) mayHavePausedAfterVotes(c lockCall) bool {
 	commands := f.Keys.Of(c.Client, c.invoke, c.answer)
 	if len(commands) == 0 || f.Paused(c.Client, c.From, commands[0].T-1) > 0 {
 		return f.Paused(c.Client, c.From, c.To) > 0
 	}
-	return f.Paused(c.Client, commands[len(commands)-1].T-f.Slack(), c.To) > 0
+	majority := f.majorityAt(c, commands)
+	pauses := f.Pauses(c.Client, commands[len(commands)-1].T-f.Slack(), c.To)
+	return slices.ContainsFunc(pauses, func(pause facts.Interval) bool { return pause.From > majority })
+}
+
+// majorityAt returns when the commands of a call had written its token on a quorum of nodes, or -1.
+func (f evidence) majorityAt(c lockCall, commands []*facts.Touch) int64 {
+	voters := map[string]bool{}
+	for _, s := range commands {
+		if s.Wrote() && s.Key == c.hold.Key && facts.Carries(s.Owner, c.hold.Alias) {
+			voters[s.Node] = true
+		}
+		if len(voters) == f.Quorum() {
+			return s.T
+		}
+	}
+	return -1
 }
 
 // lacksDrift reports whether a lease that is reported to end margin before its key has less than the declared drift

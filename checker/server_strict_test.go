@@ -48,6 +48,13 @@ func TestStrictAnswers(t *testing.T) {
 	stoppedAtError := strict(three(join(votedCall(1, 1.1, history.Acquire, ok, "n1", "n2", "n3"),
 		invoke(2, "c1", history.Extend, 1), replied(server(2, "n1", "c1", "EVAL", "c1#1", 9), "ERR no"),
 		ok(2.1, "c1", history.Extend, 1))...))
+	waited := func(answer completion) *history.History { // for a silent node, as long as the TTL
+		return strict(three(invoke(1, "c1", history.Acquire, 1), server(1.002, "n1", "c1", "SET", "c1#1", 10),
+			server(1.002, "n2", "c1", "SET", "c1#1", 10), answer(11, "c1", history.Acquire, 1)))
+	}
+	pausedAtMajority := strict(three(join(votedCall(1, 13.2, history.Acquire, ok, "n1", "n2", "n3")[:4],
+		fault(1, 1, history.Start, "c1 paused"), fault(13, 1, history.Stop, "c1 resumed"),
+		ok(13.2, "c1", history.Acquire, 1))...))
 	paused := func(lastVote float64) *history.History {
 		events := join(invoke(1, "c1", history.Acquire, 1),
 			server(1, "n1", "c1", "SET", "c1#1", 10), server(1, "n2", "c1", "SET", "c1#1", 10),
@@ -77,6 +84,10 @@ func TestStrictAnswers(t *testing.T) {
 		{name: "a pause between the votes", history: paused(13.1), want: Violation, kind: YesButUsedUp,
 			ops: []int{0, 6}, fault: "pause (c1 paused, 1.10s to 13.00s)"},
 		{name: "a pause after the votes", history: paused(1.05), want: Pass},
+		{name: "a pause before the replies", history: pausedAtMajority, want: Violation, kind: YesButUsedUp,
+			ops: []int{0, 6}, fault: "pause"},
+		{name: "a wait of a whole TTL", history: waited(ok), want: Violation, kind: YesButUsedUp, ops: []int{0, 3}},
+		{name: "the same, with time left to report", history: waited(okUntil(11.001)), want: Pass},
 		{name: "a slow majority counts", history: extended(9, ok, "n1", "n2"), want: Pass},
 	})
 }

@@ -17,6 +17,8 @@ type triedCall struct {
 	nodes []string
 	// permits is the number of rivals that fill the lock.
 	permits int
+	// votingPause is the result of [pauseAtMajority].
+	votingPause nemesis.Step
 }
 
 // callState is a state in which a call is tried.
@@ -117,10 +119,7 @@ func (c triedCall) delayReplies() {
 
 // pauseVoting lets the earlier votes expire, also if the nodes time out long before the lease ends.
 func (c triedCall) pauseVoting() {
-	client := cluster.ClientName(1)
-	when := nemesis.Trigger{Command: nemesis.AnyCommand, Node: c.nodes[len(c.nodes)-2], Client: client, Nth: 1}
-	pause := nemesis.Step{When: when, Fault: nemesis.Pause{Client: client}, For: nemesis.TTLs(1.2)}
-	c.Nemesis = append(c.Nemesis, pause)
+	c.Nemesis = append(c.Nemesis, c.votingPause)
 	c.Length = nemesis.TTLs(2)
 }
 
@@ -158,7 +157,7 @@ func (x *searcher) callPlan(op string, state callState, whose string) plan {
 		if op == history.Extend {
 			w.Hold, w.Extend = nemesis.TTLs(0.35), nemesis.TTLs(0.15)
 		}
-		state.arrange(triedCall{s, op, others("", x.findings.Nodes), max(x.probed.Permits, 1)})
+		state.arrange(triedCall{s, op, others("", x.findings.Nodes), max(x.probed.Permits, 1), x.votingPause})
 	})
 	_, isRefused := x.findings.refusals[ttlConfiguration(shortLeaseTTL)]
 	if state.outwaits && x.allowsTTL(shortLeaseTTL) && !isRefused {

@@ -67,7 +67,7 @@ type idleExtender struct{ impl.Lease }
 func (idleExtender) Extend(context.Context) error { return nil }
 
 func TestDirectedPlansAccuseNoSoundLock(t *testing.T) {
-	for name, states := range map[string]int{"reference": 15, "redsync": 25, "semaphore": 7} {
+	for name, states := range map[string]int{"reference": 15, "redsync": 25, "redlock+parallel": 14, "semaphore": 7} {
 		if f := directed(t, specOf(t, name), ""); len(f.Groups) > 0 || f.calls.States != states {
 			t.Errorf("%s: %d states were tried, want %d; found %s", name, f.calls.States, states, titles(f))
 		}
@@ -107,6 +107,9 @@ func TestDirectedPlansFindTheirBugs(t *testing.T) {
 		{specOf(t, "basic"), "a thread that outlives", "broken"},
 		{specOf(t, "reentrant"), "a re-entry late", "broken"},
 		{specOf(t, "rueidislock"), "clocks that are behind", "broken"},
+		{specOf(t, "redlock-without-elapsed-check"), "a pause between the votes", "yes-but-used-up"},
+		{specOf(t, "redlock-without-elapsed-check+parallel"), "a pause between the votes", "yes-but-used-up"},
+		{specOf(t, "redlock-drift-added+parallel"), "a pause between the votes", "yes-but-used-up"},
 		{idle, "beyond the first lease", "broken"},
 		{patient, "a short deadline", "late-return"},
 		{wholeSeconds, "a TTL of", "broken"},

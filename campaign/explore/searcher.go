@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/pipeline/planjson"
 	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
+	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
@@ -38,6 +39,8 @@ type searcher struct {
 	// if a client can hold two such locks.
 	probed   impl.Spec
 	twoNames bool
+	// votingPause is the result of [pauseAtMajority].
+	votingPause nemesis.Step
 	// classesRun has the classes of which a plan was run.
 	classesRun map[string]bool
 	// executed has the plans of the classes that were run.
@@ -148,6 +151,7 @@ func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h
 	lock, _ := x.lock()                 // Run reports the error
 	lock.Abilities = h.Header.Abilities // the worker may have found that it renews
 	x.probed, x.twoNames = lock, canHoldTwo(lock, h)
+	x.votingPause = pauseAtMajority(h)
 	takeoverPlans, err := x.takeovers(ctx, base)
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 // Variants returns Redlock with subsets of its specified safeguards, so that the effect of each can be
 // measured. No scenario or command-line group includes them. With only the per-node timeout it is
 // the mutant redlock-without-elapsed-check; with the elapsed-time check too, it is redlock.
+// redlock+parallel is the original of the mutants that ask their nodes in parallel.
 func Variants() []Entry {
 	variant := func(name, about string, build impl.New) Entry {
 		return own.Redlock().Variant(name, func(e *Entry) { e.About, e.New = about, build })
@@ -28,5 +29,7 @@ func Variants() []Entry {
 		timed("redlock-bare-telling", "redlock-bare with a deadline for the holder, a tenth of the TTL before expiry",
 			func(env impl.Env) (impl.Lock, error) { return mutants.NewWithValidity(env, bare) }),
 		timed("redlock-telling", "redlock with a deadline for the holder, a tenth of the TTL before expiry", redlock.NewWithValidity),
+		variant("redlock+parallel", "redlock that asks all nodes at once, with a new token for each attempt",
+			func(env impl.Env) (impl.Lock, error) { return mutants.New(env, mutants.Mistakes{Parallel: true}) }),
 	}
 }

@@ -7,79 +7,83 @@ import (
 	"github.com/holdfast-io/holdfast/impl/mutants/semaphore"
 )
 
+// quorums returns each bug of Redlock in a sequential and in a parallel lock.
 func quorums() []Mutant {
-	return []Mutant{
-		{
-			Name: "redlock-without-elapsed-check", TwinOf: "redlock",
-			About: "votes count however long they took to arrive, so the first may already have expired",
-			New:   with(redlock.New, redlock.Mistakes{NoElapsedCheck: true}),
-		},
-		{
-			Name: "redlock-drift-added", TwinOf: "redlock",
-			About: "the drift allowance is added to the validity instead of subtracted, so votes count for up to 1.1 TTL",
-			New:   with(redlock.New, redlock.Mistakes{DriftAdded: true}),
-		},
-		{
-			Name: "redlock-quorum-half", TwinOf: "redlock",
-			About: "the quorum is N/2 votes, so two clients can each have a quorum",
-			New:   with(redlock.New, redlock.Mistakes{HalfIsEnough: true}),
-		},
-		{
-			Name: "redlock-quorum-rounded-up", TwinOf: "redlock",
-			About: "the quorum is half the nodes rounded up, which is not a majority when the number of nodes is even",
-			New:   with(redlock.New, redlock.Mistakes{RoundsUp: true}),
-		},
-		{
-			Name: "redlock-quorum-of-reachable", TwinOf: "redlock",
-			About: "the quorum is counted among the nodes that replied, so each side of a partition has one",
-			New:   with(redlock.New, redlock.Mistakes{QuorumOfReachable: true}),
-		},
-		{
-			Name: "redlock-quorum-all", TwinOf: "redlock",
-			About: "every node must vote yes, so one failed node blocks all clients",
-			New:   with(redlock.New, redlock.Mistakes{QuorumIsAll: true}),
-		},
-		{
-			Name: "redlock-error-is-yes", TwinOf: "redlock",
-			About: "a failed node counts as a yes vote, so two clients that reach no node both hold the lock",
-			New:   with(redlock.New, redlock.Mistakes{ErrorIsYes: true}),
-		},
-		{
-			Name: "redlock-release-only-yes", TwinOf: "redlock",
-			About: "a failed attempt is released only on nodes that replied yes, so a vote whose reply was lost stays",
-			New:   with(redlock.New, redlock.Mistakes{ReleaseOnlyYes: true}),
-		},
-		{
-			Name: "redlock-cleanup-on-cancelled-context", TwinOf: "redlock",
-			About: "votes are released using the expired context that caused the failure, so they stay for a TTL",
-			New:   with(redlock.New, redlock.Mistakes{CleanUpOnCallersContext: true}),
-		},
-		{
-			Name: "redlock-quorum-by-client", TwinOf: "redlock",
-			About: "one client is misconfigured with a quorum of one vote",
-			New:   with(redlock.New, redlock.Mistakes{QuorumByClient: true}),
-		},
-		{
-			Name: "redlock-waits-at-a-split", TwinOf: "redlock",
-			About: "a tie among an even number of nodes is not handled, so acquire never returns",
-			New:   with(redlock.New, redlock.Mistakes{WaitsAtASplit: true}),
-		},
-		{
-			Name: "redlock-one-error-is-failure", TwinOf: "redlock",
-			About: "an error from one node fails the acquire although a majority voted yes",
-			New:   with(redlock.New, redlock.Mistakes{OneErrorIsFailure: true}),
-		},
-		{
-			Name: "redlock-late-votes-kept", TwinOf: "redlock",
-			About: "votes that arrive too late are not released, so they stay for a TTL",
-			New:   with(redlock.New, redlock.Mistakes{KeepsLateVotes: true}),
-		},
-		{
-			Name: "redlock-elapsed-of-all-attempts", TwinOf: "redlock",
-			About: "the time of earlier attempts is subtracted from the validity too, so fresh votes are rejected as late",
-			New:   with(redlock.New, redlock.Mistakes{ElapsedOfAllAttempts: true}),
-		},
+	var sequential, parallel []Mutant
+	for _, bug := range redlockBugs {
+		m := Mutant{Name: bug.name, TwinOf: "redlock", About: bug.about, New: with(redlock.New, bug.wrong)}
+		sequential = append(sequential, m)
+		if bug.wrong.KeepsLateVotes { // Votes that are cast together have all expired when they are late.
+			continue
+		}
+		bug.wrong.Parallel = true
+		m.Name, m.TwinOf, m.New = m.Name+"+parallel", "redlock+parallel", with(redlock.New, bug.wrong)
+		parallel = append(parallel, m)
 	}
+	return append(sequential, parallel...)
+}
+
+var redlockBugs = []struct {
+	name  string
+	wrong redlock.Mistakes
+	about string
+}{
+	{
+		"redlock-without-elapsed-check", redlock.Mistakes{NoElapsedCheck: true},
+		"votes count however long they took to arrive, so the first may already have expired",
+	},
+	{
+		"redlock-drift-added", redlock.Mistakes{DriftAdded: true},
+		"the drift allowance is added to the validity instead of subtracted, so votes count for up to 1.1 TTL",
+	},
+	{
+		"redlock-quorum-half", redlock.Mistakes{HalfIsEnough: true},
+		"the quorum is N/2 votes, so two clients can each have a quorum",
+	},
+	{
+		"redlock-quorum-rounded-up", redlock.Mistakes{RoundsUp: true},
+		"the quorum is half the nodes rounded up, which is not a majority when the number of nodes is even",
+	},
+	{
+		"redlock-quorum-of-reachable", redlock.Mistakes{QuorumOfReachable: true},
+		"the quorum is counted among the nodes that replied, so each side of a partition has one",
+	},
+	{
+		"redlock-quorum-all", redlock.Mistakes{QuorumIsAll: true},
+		"every node must vote yes, so one failed node blocks all clients",
+	},
+	{
+		"redlock-error-is-yes", redlock.Mistakes{ErrorIsYes: true},
+		"a failed node counts as a yes vote, so two clients that reach no node both hold the lock",
+	},
+	{
+		"redlock-release-only-yes", redlock.Mistakes{ReleaseOnlyYes: true},
+		"a failed attempt is released only on nodes that replied yes, so a vote whose reply was lost stays",
+	},
+	{
+		"redlock-cleanup-on-cancelled-context", redlock.Mistakes{CleanUpOnCallersContext: true},
+		"votes are released using the expired context that caused the failure, so they stay for a TTL",
+	},
+	{
+		"redlock-quorum-by-client", redlock.Mistakes{QuorumByClient: true},
+		"one client is misconfigured with a quorum of one vote",
+	},
+	{
+		"redlock-waits-at-a-split", redlock.Mistakes{WaitsAtASplit: true},
+		"a tie among an even number of nodes is not handled, so acquire never returns",
+	},
+	{
+		"redlock-one-error-is-failure", redlock.Mistakes{OneErrorIsFailure: true},
+		"an error from one node fails the acquire although a majority voted yes",
+	},
+	{
+		"redlock-late-votes-kept", redlock.Mistakes{KeepsLateVotes: true},
+		"votes that arrive too late are not released, so they stay for a TTL",
+	},
+	{
+		"redlock-elapsed-of-all-attempts", redlock.Mistakes{ElapsedOfAllAttempts: true},
+		"the time of earlier attempts is subtracted from the validity too, so fresh votes are rejected as late",
+	},
 }
 
 // advanced returns the bugs of locks that are more than a mutex, or queue for one.

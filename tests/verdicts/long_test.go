@@ -4,9 +4,12 @@ package verdicts
 
 import (
 	"flag"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
@@ -19,6 +22,33 @@ func TestSearch(t *testing.T) {
 
 // TestMutantsWithAllSeeds runs the sound locks with more seeds than it takes to catch the mutants.
 func TestMutantsWithAllSeeds(t *testing.T) { testMutants(t, corpus.MutantSeeds) }
+
+// TestGateOnParallelRedlock gates each parallel form of a Redlock mutant, and their original.
+func TestGateOnParallelRedlock(t *testing.T) {
+	// These only cost availability, which does not fail the gate by default.
+	tolerated := []string{
+		"redlock", "redlock-release-only-yes", "redlock-cleanup-on-cancelled-context", "redlock-elapsed-of-all-attempts",
+	}
+	gated := 0
+	for _, lock := range catalogue.Everything() {
+		name, isParallel := strings.CutSuffix(lock.Name, "+parallel")
+		if !isParallel {
+			continue
+		}
+		gated++
+		t.Run(name, func(t *testing.T) {
+			want := reports.ExitViolation
+			if slices.Contains(tolerated, name) {
+				want = reports.ExitExpected
+			}
+			o := command(t, t.TempDir(), nil, "gate", "--suite", "auto", "--lock", lock.Name, "--quiet")
+			o.verify(t, o.checkCode(want))
+		})
+	}
+	if gated <= len(tolerated) {
+		t.Errorf("only %d locks are parallel", gated)
+	}
+}
 
 var chosenForms = flag.String("forms", "command,procfile,sleeper", "the forms in which each application is tested")
 

@@ -47,6 +47,8 @@ type Mistakes struct {
 	CleanUpOnCallersContext bool
 	// NoNodeTimeout waits a whole TTL for each node, about the default timeout of a client library.
 	NoNodeTimeout bool
+	// Parallel is no bug: it asks all nodes at once, with a new token for each attempt, as most libraries do.
+	Parallel bool
 }
 
 type mutant struct {

@@ -20,6 +20,9 @@ func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
 
 // attempt injects the bugs in votes that are too few or too late.
 func (l *Lock) attempt(ctx context.Context) (impl.Lease, error) {
+	if l.wrong.Parallel {
+		l.renewIdentifier()
+	}
 	start := time.Now()
 	poll := l.poll(ctx)
 	if l.wrong.WaitsAtASplit && 2*len(poll.yes) == len(l.nodes) {

@@ -123,7 +123,7 @@ type poll struct {
 	errors []error
 }
 
-func (l *Lock) poll(ctx context.Context) poll {
+func (l *Lock) twinPoll(ctx context.Context) poll {
 	var p poll
 	for _, n := range l.nodes {
 		fence, err := l.ask(ctx, n)
@@ -169,7 +169,7 @@ func (l *Lock) usable() time.Duration {
 	return l.ttl
 }
 
-func (l *Lock) releaseOn(ctx context.Context, nodes []node) {
+func (l *Lock) twinReleaseOn(ctx context.Context, nodes []node) {
 	for _, n := range nodes {
 		ctx, cancel := l.call(ctx)
 		_ = deleteIfMine.Run(ctx, n.client, []string{l.key}, l.id).Err()

@@ -145,6 +145,21 @@ var mutantGroups = []struct {
 		{name: "release-of-another-key", scenario: "calm", finding: "orphans: orphan", source: "DistributedLock"},
 		{name: "key-is-data-key", scenario: "calm", finding: "ttl: no-ttl", source: "node-redlock"},
 	}},
+	{"Redlock with parallel requests", []mutant{
+		{name: "redlock-quorum-by-client+parallel", scenario: "redlock-fence", finding: "exclusion: broken"},
+		{name: "redlock-waits-at-a-split+parallel", scenario: "even-split", finding: "deadline: never-returned"},
+		{name: "redlock-one-error-is-failure+parallel", scenario: "partition-minority", finding: "answers: no-but-quorum"},
+		{name: "redlock-quorum-all+parallel", scenario: "partition-minority", finding: "answers: no-but-quorum"},
+		{name: "redlock-quorum-rounded-up+parallel", scenario: "even-nodes", finding: "lease: never-there"},
+		{name: "redlock-elapsed-of-all-attempts+parallel", scenario: "last-attempt", finding: "answers: no-but-valid", ttl: 400 * time.Millisecond},
+		{name: "redlock-drift-added+parallel", scenario: "votes-just-too-late", finding: "exclusion: overrun"},
+		{name: "redlock-without-elapsed-check+parallel", scenario: "pause-during-acquire", finding: "exclusion: overrun"},
+		{name: "redlock-release-only-yes+parallel", scenario: "vote-without-reply", finding: "orphans: orphan"},
+		{name: "redlock-cleanup-on-cancelled-context+parallel", scenario: "cancelled-majority", finding: "orphans: orphan"},
+		{name: "redlock-quorum-half+parallel", scenario: "redlock-fence", finding: "exclusion: broken"},
+		{name: "redlock-quorum-of-reachable+parallel", scenario: "redlock-fence", finding: "exclusion: broken"},
+		{name: "redlock-error-is-yes+parallel", scenario: "partition-holder", finding: "exclusion: broken"},
+	}},
 }
 
 // mutant is a built-in lock with one bug, and the scenario and check that distinguish it from its original.
