@@ -4,7 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 func TestScenariosThatStandInForTheSearch(t *testing.T) {
@@ -15,6 +18,20 @@ func TestScenariosThatStandInForTheSearch(t *testing.T) {
 	} {
 		if !slices.Contains(Scenarios(lock), name) || slices.Contains(Scenarios(impl.Spec{Abilities: renews}), name) {
 			t.Errorf("%s is not run for %+v alone", name, lock)
+		}
+	}
+}
+
+// The judge lets a lock refuse only this scenario, so every other one must build it as calm does.
+func TestOnlyOneScenarioChangesTheNumberOfNodes(t *testing.T) {
+	for _, name := range Scenarios(impl.Spec{Quorum: true}) {
+		s, err := scenarios.Load(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isUsual := s.NodesOf(cluster.Independent) == new(scenarios.Scenario).NodesOf(cluster.Independent)
+		if isUsual == (name == judge.EvenNodesScenario) {
+			t.Errorf("%s has %d nodes", name, s.NodesOf(cluster.Independent))
 		}
 	}
 }
