@@ -46,7 +46,7 @@ func (c lockCall) succeeded() bool { return c.Type == history.OK }
 func (f evidence) lockCalls() (calls []lockCall) {
 	events, pending, reentries := f.History.Events, map[int]int{}, f.Reentries()
 	for i, e := range events {
-		if e.Op == nil || !slices.Contains([]string{history.Acquire, history.Extend, history.Release}, e.Op.F) {
+		if e.Op == nil || !isLockCall(e.Op) {
 			continue
 		}
 		if e.Op.Type == history.Invoke {

@@ -41,6 +41,7 @@ func deadline(f evidence) Result {
 			c.judge(NeverReturned, i, -1, f.End)
 		}
 	}
+	c.found = append(c.found, f.neverAnswered()...)
 	r.Figures = map[string]float64{"calls": float64(len(c.order)), "violations": float64(len(c.found)), "worst_seconds_late": float64(c.worst) / 1e9}
 	if len(c.order) == 0 {
 		r.Verdict, r.Applies, r.Reason = Unknown, false, "the history has no deadlines"

@@ -15,10 +15,44 @@ func expired(e history.Event) history.Event {
 	return e
 }
 
+// running marks the completion of a call for which an adapter had no answer.
+func running(e history.Event) history.Event {
+	e.Op.Running = true
+	return e
+}
+
+func TestCallThatAnAdapterNeverAnswers(t *testing.T) {
+	unanswered := func(later ...history.Event) *history.History {
+		acquire := func(e history.Event) history.Event { // The thread has a new number after an unknown outcome.
+			e.Op.Process += 10
+			return e
+		}
+		events := join(grant(1, "c1", 1), due(invoke(2, "c1", history.Release, 1), 12),
+			running(info(13, "c1", history.Release, 1)), acquire(invoke(14, "c1", history.Acquire, 2)))
+		for _, e := range later {
+			events = append(events, acquire(e))
+		}
+		return basicHistory(append(events, final(60))...)
+	}
+	unsent := func() history.Event { return running(fail(54, "c1", history.Acquire, 2)) }
+	try(t, checks.Deadline, []trial{
+		{name: "the next call cannot be sent", want: Violation, kind: NeverReturned, ops: []int{2},
+			history: unanswered(unsent())},
+		{name: "the next call is answered", want: Unknown, skipped: true,
+			history: unanswered(fail(54, "c1", history.Acquire, 2))},
+		{name: "its reply may have been lost", want: Unknown, skipped: true,
+			history: plus(unanswered(unsent()), struck(1.5, 3, "cut", "", "n1->c1"))},
+		{name: "a pause loses no reply", want: Violation, kind: NeverReturned, ops: []int{3}, fault: "pause",
+			history: plus(unanswered(unsent()), struck(1.5, 3, "pause", "", "c1"))},
+	})
+	if why := gathered(unanswered(unsent())).hungAdapter(); why == "" {
+		t.Error("the wait behind the release counts as a free lock that is not granted")
+	}
+}
+
 func TestDeadline(t *testing.T) {
 	call := due(invoke(1, "c1", history.Acquire, 1), 3)
-	abandoned := info(4, "c1", history.Acquire, 1)
-	abandoned.Op.Running = true
+	abandoned := running(info(4, "c1", history.Acquire, 1))
 	try(t, checks.Deadline, []trial{
 		{name: "the adapter is still in the call", want: Unknown, skipped: true, history: basicHistory(call, abandoned, final(20))},
 		{name: "in time", want: Pass, history: basicHistory(call, ok(2, "c1", history.Acquire, 1))},

@@ -10,11 +10,20 @@ import (
 
 // hungAdapter describes an adapter that left a call unanswered for more than a TTL, until the end
 // of the run, and sent no command, although no fault kept it from that. The call may never have reached the
-// lock, so the wait proves nothing about it. The result is "" if there is no such adapter.
+// lock, so the wait proves nothing about it. Neither does a wait behind a call that the deadline check reports.
+// The result is "" if there is no such adapter.
 func (f evidence) hungAdapter() string {
 	h := f.History
 	isRunning := func(e history.Event) bool { return e.Op != nil && e.Op.Running }
-	if f.Untraced() != "" || !slices.ContainsFunc(h.Events, isRunning) {
+	if !slices.ContainsFunc(h.Events, isRunning) {
+		return ""
+	}
+	if hung := f.neverAnswered(); len(hung) > 0 {
+		call := h.Events[hung[0].Ops[0]]
+		return fmt.Sprintf("%s could not ask for the lock after its %s of %s, which never returned",
+			call.Op.Client, call.Op.F, f.At(call.T))
+	}
+	if f.Untraced() != "" {
 		return ""
 	}
 	type client struct {
@@ -29,7 +38,7 @@ func (f evidence) hungAdapter() string {
 			c.sent = true
 			clients[e.Server.Client] = c
 		}
-		if op := e.Op; op != nil && (op.F == history.Acquire || op.F == history.Extend || op.F == history.Release) {
+		if op := e.Op; op != nil && isLockCall(op) {
 			c := clients[op.Client]
 			if op.Type != history.Invoke {
 				c.unanswered = op.Running

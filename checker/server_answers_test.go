@@ -86,6 +86,8 @@ func TestAnswersOfAQuorum(t *testing.T) {
 		{name: "no with a quorum of votes, and the third node cut off", want: Violation, kind: NoButQuorum, ops: []int{1, 3, 6}, fault: "cut (c1->n3",
 			history: whole(cutOff("c1->n3", asked(noQuorum, refused...))...)},
 		{name: "called another's lock", want: Violation, kind: NoButQuorum, ops: []int{0, 2, 5}, history: whole(asked(codeRefused, refused...)...)},
+		{name: "the votes of two attempts", want: Pass, history: whole(asked(noQuorum, set(0.6, "n1", "c1", "c1#1"),
+			set(0.8, "n2", "c1", "c1#1"), server(0.801, "n1", "c1", "SET", "c1#1", 9.799), del(0.9, "n1"), del(0.9, "n2"))...)},
 		{name: "split votes", want: Pass, history: whole(asked(noQuorum, set(0.55, "n2", "c2", "c2#1"), set(0.6, "n1", "c1", "c1#1"), set(0.61, "n2", "c1", "c2#1"), set(0.62, "n3", "c3", "c3#1"), del(0.7, "n1"))...)},
 		{name: "two votes, one after the other", want: Pass, history: whole(asked(noQuorum, set(0.6, "n1", "c1", "c1#1"), del(0.65, "n1"), set(0.7, "n2", "c1", "c1#1"), del(0.75, "n2"))...)},
 		{name: "used up by slow nodes", want: Pass, history: whole(join(invoke(0.5, "c1", history.Acquire, 1), set(0.6, "n1", "c1", "c1#1"), set(7, "n2", "c1", "c1#1"), del(8, "n1"), del(8.1, "n2"), code(fail(9, "c1", history.Acquire, 1), tooLate))...)},

@@ -45,6 +45,10 @@ func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
 			delete(b.cast, s.Place)
 			b.whole = nil
 		}
+		if was := b.cast[s.Place]; was != nil && asksAgain(was, s) && (b.whole == nil || f.IsNegligible(s.T-b.whole.T)) {
+			delete(b.cast, s.Place)
+			b.whole = nil
+		}
 		if s.Client == a.Client && s.Made() && facts.OwnerOf(s.Owner) == a.Client && f.isTimelyVote(a, s) {
 			b.vote(s, f.Quorum())
 		}
@@ -53,6 +57,12 @@ func (f evidence) noButQuorum(a *facts.Acquisition) (Found, bool) {
 		return f.hadQuorum(a, b), true
 	}
 	return Found{}, false
+}
+
+// asksAgain reports whether a later attempt has found a vote still in place. For that attempt it is a refusal, so
+// the votes of several attempts do not add up to a quorum.
+func asksAgain(vote, later *facts.Touch) bool {
+	return later.Client == vote.Client && later.Cmd == vote.Cmd && !later.Change()
 }
 
 // isTimelyVote reports whether a vote belongs to an acquire, and no fault can have kept its reply from the client. A

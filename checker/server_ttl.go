@@ -154,7 +154,7 @@ func (t *ttlChecker) absent(a *facts.Acquisition) {
 		if !s.Writes() {
 			continue
 		}
-		if s.Owner != "" {
+		if s.PTTL != -2 { // The grant may rest on this key, such as a hold count.
 			return
 		}
 		last = s

@@ -43,6 +43,8 @@ type confirmer struct {
 	shownByKey map[string]*checker.Shown
 	// outcomes has the last schedule step of each successful experiment.
 	outcomes map[*checker.Shown]checker.Step
+	// blockers has the [blockers] of each experiment that has shown a blocked lock.
+	blockers map[*checker.Shown][]*facts.Touch
 	// replayed counts the events of the experiments so far.
 	replayed int
 	// firstSilentRelease caches when a release first returned without a loss notice.
@@ -59,6 +61,7 @@ func newConfirmer(
 		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: trace, ttl: h.Header.TTL, harm: indexHarm(trace, h),
 		benign:     strings.Split(j.Habits, "\n"),
 		shownByKey: map[string]*checker.Shown{}, outcomes: map[*checker.Shown]checker.Step{},
+		blockers: map[*checker.Shown][]*facts.Touch{},
 	}
 	b.firstSilentRelease = sync.OnceValue(b.findSilentRelease)
 	return b
@@ -81,7 +84,8 @@ type experiment struct {
 // try runs the experiments for a suspicion until one confirms it. isTested is false if a long run could not
 // afford them all.
 func (b *confirmer) try(check string, v checker.Found) (shown *checker.Shown, isTested bool) {
-	for _, x := range b.experiments(check, v) {
+	s := b.suspect(check, v)
+	for _, x := range s.experiments() {
 		shown, done := b.shownByKey[x.key]
 		if !done && !b.affords(v) {
 			return nil, false
@@ -90,9 +94,12 @@ func (b *confirmer) try(check string, v checker.Found) (shown *checker.Shown, is
 			shown = b.runExperiment(x)
 			b.shownByKey[x.key] = shown
 		}
-		// A blocked lock confirms only a suspicion that predicts one. The experiment itself can
-		// cause it, by delaying an acquire whose grant then reaches nobody.
-		if shown != nil && (shown.Check != checks.Liveness || checks.Predicts(v.Kind, shown.Check)) {
+		if shown == nil {
+			continue
+		}
+		// A blocked lock confirms only a suspicion that predicts one, and whose key was in the way. The experiment
+		// itself can cause it, by delaying an acquire whose grant then reaches nobody.
+		if shown.Check != checks.Liveness || checks.Predicts(v.Kind, shown.Check) && s.isAmong(b.blockers[shown]) {
 			return shown, true
 		}
 	}
@@ -194,6 +201,9 @@ func (b *confirmer) newHarm(h *history.History, x experiment) *checker.Shown {
 		default:
 			shown := &checker.Shown{Check: v.check, Kind: v.Kind, Seen: v.Summary}
 			b.outcomes[shown] = outcomeOf(h, v)
+			if v.check == checks.Liveness {
+				b.blockers[shown] = blockers(trace().Facts, waitOf(trace(), v))
+			}
 			return shown
 		}
 	}
@@ -208,13 +218,19 @@ const mostBlocked = 0.45
 func (b *confirmer) blocked(from int64) func(*history.History) *checker.Shown {
 	return func(h *history.History) *checker.Shown {
 		d := checker.Blocked(h, from)
-		if d > b.share(mostBlocked) && !attribution.New(facts.Gather(h)).Prolonged(from, from+int64(d)) {
-			shown := &checker.Shown{Check: checks.Liveness, Kind: checker.NoGrant,
-				Seen: fmt.Sprintf("The lock was free and clients were waiting, but none acquired it for %.2g TTL.", float64(d)/float64(b.ttl))}
-			b.outcomes[shown] = checker.Step{T: from + int64(d), Who: "others", What: "have waited " + duration(int64(d)) + " for a lock that nobody holds"}
-			return shown
+		if d <= b.share(mostBlocked) {
+			return nil
 		}
-		return nil
+		f, wait := facts.Gather(h), facts.Interval{From: from, To: from + int64(d)}
+		if attribution.New(f).Prolonged(wait.From, wait.To) {
+			return nil
+		}
+		seen := fmt.Sprintf("The lock was free and clients were waiting, but none acquired it for %.2g TTL.",
+			float64(d)/float64(b.ttl))
+		shown := &checker.Shown{Check: checks.Liveness, Kind: checker.NoGrant, Seen: seen}
+		what := "have waited " + duration(int64(d)) + " for a lock that nobody holds"
+		b.outcomes[shown], b.blockers[shown] = checker.Step{T: wait.To, Who: "others", What: what}, blockers(f, wait)
+		return shown
 	}
 }
 

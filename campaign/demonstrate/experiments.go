@@ -15,31 +15,30 @@ import (
 )
 
 // experiments returns the experiments for a suspicion, the most promising first.
-func (b *confirmer) experiments(check string, v checker.Found) []experiment {
-	of := b.suspect(check, v)
-	switch check {
+func (x *suspicion) experiments() []experiment {
+	switch x.check {
 	case checks.TTL, checks.Liveness:
-		return slices.Concat(of.crashSender(), of.holdLonger(), of.freeze(), of.isolate())
+		return slices.Concat(x.crashSender(), x.holdLonger(), x.freeze(), x.isolate())
 	case checks.Orphans:
-		return slices.Concat(of.acquireFree(), of.stopMinority(), of.crashSender())
+		return slices.Concat(x.acquireFree(), x.stopMinority(), x.crashSender())
 	case checks.Ownership:
-		switch v.Kind {
+		switch x.Kind {
 		case checker.ForeignExtend:
-			return slices.Concat(of.holdLonger(), of.abandon())
+			return slices.Concat(x.holdLonger(), x.abandon())
 		case checker.SharedToken, checker.StaleRelease:
-			return slices.Concat(of.holdLonger(), of.lateRelease(), of.acquireFree())
+			return slices.Concat(x.holdLonger(), x.lateRelease(), x.acquireFree())
 		}
-		return slices.Concat(of.holdLonger(), of.acquireFree(), of.hurry())
+		return slices.Concat(x.holdLonger(), x.acquireFree(), x.hurry())
 	case checks.Answers:
-		return slices.Concat(of.holdLonger(), of.acquireFree(), of.stopMinority())
+		return slices.Concat(x.holdLonger(), x.acquireFree(), x.stopMinority())
 	case checks.Validity:
-		if v.Kind == checker.TooLate {
-			return slices.Concat(of.holdLonger(), of.isolate(), of.isolateAfter(v.Roles[checker.RoleAnswer]))
+		if x.Kind == checker.TooLate {
+			return slices.Concat(x.holdLonger(), x.isolate(), x.isolateAfter(x.Roles[checker.RoleAnswer]))
 		}
 	case checks.Load:
-		return of.startLate()
+		return x.startLate()
 	}
-	return slices.Concat(of.holdLonger(), of.isolate())
+	return slices.Concat(x.holdLonger(), x.isolate())
 }
 
 // trigger returns when with its Nth set so that a replay fires it at the event with index at.

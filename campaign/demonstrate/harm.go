@@ -42,7 +42,8 @@ func (b *confirmer) confirmedInRun(check string, v checker.Found) *checker.Shown
 		return nil
 	}
 	for _, harm := range b.harm.about(s) {
-		if s.seenByCallers(harm) || s.misledHolder(harm) || s.leftHolderUnaware(harm) || s.caused(harm) {
+		isPredicted := s.seenByCallers(harm) || s.misledHolder(harm) || s.leftHolderUnaware(harm) || s.caused(harm)
+		if isPredicted && (harm.Kind != checker.NoGrant || s.isAmong(blockers(b.facts.Facts, waitOf(b.facts, harm)))) {
 			return &checker.Shown{Check: harm.check, Kind: harm.Kind, Seen: harm.Summary}
 		}
 	}
@@ -146,9 +147,9 @@ func (s *suspicion) follows(harm violation, from int64) bool {
 	affected := slices.ContainsFunc(s.holders, func(a *facts.Acquisition) bool { return a.DoneIndex == harm.holder() })
 	switch harm.Kind {
 	case checker.NoGrant:
-		first, _ := s.facts.Span(&harm.Found)
+		wait := waitOf(s.facts, harm)
 		mayLast := judge.OutlastsTTL(s.Kind) || s.Kind == checker.KeptAlive || s.Kind == checker.ForeignExtend
-		return s.harm.endOfWait(harm) >= from && (mayLast || first <= max(from, s.free)+int64(s.ttl))
+		return wait.To >= from && (mayLast || wait.From <= max(from, s.free)+int64(s.ttl))
 	case checker.Broken, checker.OverYes:
 		return affected && s.timeOf(harm, checker.RoleRival) >= from
 	case checker.EarlyNo:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
@@ -61,8 +62,8 @@ func isExplained(t *attribution.Trace, harm violation, ignorePauses bool) bool {
 	header := &t.History.Header
 	switch {
 	case harm.check == checks.Liveness:
-		first, _ := t.Span(&harm.Found)
-		return t.Prolonged(first, endOfWait(t, harm))
+		wait := waitOf(t, harm)
+		return t.Prolonged(wait.From, wait.To)
 	case harm.check == checks.Updates:
 		return slices.ContainsFunc(t.LateAccesses(&harm.Found), func(o attribution.Overstay) bool {
 			return t.WriteObstacle(o) != nil
@@ -75,13 +76,13 @@ func isExplained(t *attribution.Trace, harm violation, ignorePauses bool) bool {
 	})
 }
 
-// endOfWait returns when the last acquire of a violation of liveness returned.
-func endOfWait(t *attribution.Trace, wait violation) int64 {
-	_, end := t.Span(&wait.Found)
+// waitOf returns the time from the first acquire of a violation of liveness until its last one returned.
+func waitOf(t *attribution.Trace, wait violation) facts.Interval {
+	start, end := t.Span(&wait.Found)
 	for _, a := range t.Parties(&wait.Found) {
 		end = max(end, a.Done)
 	}
-	return end
+	return facts.Interval{From: start, To: end}
 }
 
 // harmIndex has the violations that callers saw in a run.
@@ -124,8 +125,6 @@ func (x *harmIndex) hasLike(harm violation, at int64) bool {
 	n, _ := slices.BinarySearch(times, at-distance)
 	return n < len(times) && times[n] <= at+distance
 }
-
-func (x *harmIndex) endOfWait(wait violation) int64 { return endOfWait(x.trace, wait) }
 
 // about returns the harm that involves the events or the holders of a suspicion, and every blocked lock.
 func (x *harmIndex) about(s *suspicion) (all []violation) {

@@ -13,7 +13,7 @@ var (
 	causalOrder = []string{
 		Assumptions, Conduct, Independence, Ownership, TTL, Validity, Renewal, leakedRenewer, phantomGrant, Answers, Continuity, LossNotice, Lease,
 		Exclusion, Fencing, Updates, Linearizability, Orphans, failingRelease,
-		Liveness, Deadline, Order, Load, "leaks", Coverage,
+		endlessCall, Liveness, Deadline, Order, Load, "leaks", Coverage,
 	}
 	harm         = []string{Exclusion, Fencing, Updates, Linearizability}
 	consequences = map[string][]string{
@@ -42,6 +42,9 @@ const leakedRenewer = Load + ": after-release"
 
 // failingRelease is a release that never succeeds. If it also leaves its key, the orphans check knows why.
 const failingRelease = Answers + ": never-releases"
+
+// endlessCall is a call that never returns. It comes before the wait of a client that it blocks.
+const endlessCall = Deadline + ": never-returned"
 
 // phantomGrant is a grant that the servers did not make. It explains the wrong answers that follow.
 const phantomGrant = Lease + ": never-there"

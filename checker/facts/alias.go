@@ -30,6 +30,9 @@ func (g *gatherer) alias(a *Acquisition, trace []int) (alias, key string) {
 		if !f.IsOf(s.Key, a.Lock) || f.Keys.auxiliary[s.Key] || a.Mode == history.Reading && s.Value != "" {
 			continue
 		}
+		if IsError(s.Reply) && g.firstSeen[f.token(s.Owner)] < a.InvokeIndex { // It has only failed beside an older token.
+			continue
+		}
 		owner := s.Owner
 		if strings.Contains(owner, ",") {
 			owner = ""

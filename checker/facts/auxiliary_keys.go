@@ -37,10 +37,11 @@ func (f *Facts) findAuxiliaryKeys() {
 		return
 	}
 	private, markers, records := f.privateKeys(), f.markers(), f.records()
+	counts := f.holdCounts()
 	others, goes := k.permanentKeys(), map[string]bool{}
 	for i := range k.Touches {
 		s := &k.Touches[i]
-		if private[s.Key] || markers[s.Key] || records[s.Key] {
+		if private[s.Key] || markers[s.Key] || records[s.Key] || counts[s.Key] {
 			k.auxiliary[s.Key] = true
 			continue
 		}
@@ -132,6 +133,31 @@ func (f *Facts) markers() map[string]bool {
 				}
 			}
 		}
+	}
+	return keys
+}
+
+// holdCounts are keys that count the holds of a mutex beside the key with its token. The trace takes a first value
+// of 1 for a token, which the next hold would seem to remove:
+//
+//	1    c1's script sets lock:orders = c1#1, and lock:orders:count = 1
+//	2    its re-entry increments the count
+func (f *Facts) holdCounts() map[string]bool {
+	if f.History.Header.Kind != "" {
+		return nil
+	}
+	keys := map[string]bool{}
+	for _, p := range f.Keys.Places {
+		steps := f.Keys.ByPlace[p]
+		isCounted := slices.ContainsFunc(steps, func(s *Touch) bool { return s.Before != "" && s.Value != "" })
+		if !isCounted {
+			continue
+		}
+		made := steps[slices.IndexFunc(steps, func(s *Touch) bool { return s.Owner != "" })]
+		_, since := SplitAt(f.Keys.ByClient[made.Client], made.T)
+		together, _ := SplitAt(since, made.T+1)
+		isToken := func(s *Touch) bool { return s.Key != p.Key && s.Made() }
+		keys[p.Key] = keys[p.Key] || slices.ContainsFunc(together, isToken)
 	}
 	return keys
 }

@@ -163,7 +163,7 @@ type Acquisition struct {
 	// Key is the key that stores the token, and Lapses are the times when no quorum had it.
 	Key    string
 	Lapses []Lapse
-	// Unasked is true if no command of the client ran during the acquire.
+	// Unasked is true if the client sent no command during the acquire.
 	Unasked bool
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/history"
 )
@@ -177,9 +178,23 @@ func (c *lapseTracker) grantWithoutToken(a *Acquisition) {
 		return
 	}
 	if k.anonymous == 0 && c.facts.Slack() == 0 && len(c.facts.History.Header.Untraced) == 0 {
-		a.Unasked = len(sent) == 0 && c.facts.Complete()
+		a.Unasked = len(sent) == 0 && c.facts.Complete() && !c.facts.MayHaveAskedInVain(a)
 		a.Lapses = []Lapse{{Interval: Interval{From: a.Done, To: Never}, Index: a.DoneIndex, Cause: LapseNever}}
 	}
+}
+
+// minRoundTrip is less than any request takes to fail. An answer from the client's own state takes no virtual time.
+const minRoundTrip = int64(50 * time.Microsecond)
+
+// MayHaveAskedInVain reports whether a fault can have made the requests of an acquire fail before they reached a node.
+func (f *Facts) MayHaveAskedInVain(a *Acquisition) bool {
+	for x := range f.FaultsNear(a.Invoked, a.Done) {
+		if x.Fault == "cancel" && a.Invoked <= x.Start && x.Start <= a.Done && f.Concerns(x, a.Client) {
+			return true
+		}
+	}
+	isTroubled := f.StillImpaired(a.Invoked, a.Done, func(x *Fault) bool { return f.Concerns(x, a.Client) })
+	return isTroubled && a.Done-a.Invoked >= minRoundTrip
 }
 
 // Complete reports whether the server trace contains every command, so that anything absent from

@@ -73,15 +73,21 @@ func (v violation) refine(d checks.Description) (title, fix string) {
 		if v.Quorum() > 1 {
 			return "acquire succeeds without the votes of a majority", "Require more than half of all nodes, and count only those that granted this token."
 		}
+		if holder != nil && v.requestFailed(holder) {
+			return "", "Return the error of a failed request. Report success only after the server has granted the lock."
+		}
 	case checker.RefusedFree, checker.Deadlock:
 		if v.History.Header.Reentrant && v.Severity == checks.Bug && holder != nil {
-			return "the lock is declared reentrant, but its holder cannot acquire it again", "Record the owner and a hold count, or do not declare the lock reentrant."
+			return "the lock is declared reentrant, but its holder cannot acquire it again", v.reentryAdvice(holder)
 		}
 	case checker.Orphan:
 		return v.describeOrphan(d)
 	case checker.NoGrant:
 		if v.Severity == checks.Availability {
 			return titleBlockedUntilExpiry, ""
+		}
+		if a := v.acquisition(checker.RoleVictim); a != nil && !a.Pending() && v.History.Events[a.DoneIndex].Op.Running {
+			return "", checks.Advice(checks.Deadline, checker.NeverReturned) // Its adapter is still in a call.
 		}
 	case checker.LateReturn:
 		if !v.External {
@@ -103,6 +109,34 @@ func (v violation) failedAcquireAdvice() string {
 		return "Delete the attempt's token from every node that may have it before reporting failure."
 	}
 	return checks.Advice(checks.Answers, checker.NoButKept)
+}
+
+// requestFailed reports whether no command of an acquire got a regular reply, although it may have sent one.
+func (v violation) requestFailed(a *facts.Acquisition) bool {
+	commands := v.Keys.During(a)
+	if len(commands) == 0 {
+		return v.MayHaveAskedInVain(a)
+	}
+	return !slices.ContainsFunc(commands, func(s *facts.Touch) bool { return !facts.IsError(s.Reply) })
+}
+
+// reentryAdvice is for a holder whose re-entry was refused. The lock may have a hold count, and have let it expire.
+func (v violation) reentryAdvice(holder *facts.Acquisition) string {
+	_, refused := v.Span(v.Found)
+	isWritten := func(key string) bool {
+		return slices.ContainsFunc(v.History.Events[holder.InvokeIndex:holder.DoneIndex], func(e history.Event) bool {
+			return e.Server != nil && e.Server.Client == holder.Client && e.Server.Key == key
+		})
+	}
+	for _, e := range v.History.Events[holder.DoneIndex:] {
+		if e.T > refused {
+			break
+		}
+		if s := e.Server; s != nil && s.Cmd == history.Expired && isWritten(s.Key) {
+			return "Renew every key of a hold: " + s.Key + " expired while the lock was held."
+		}
+	}
+	return "Record the owner and a hold count, or do not declare the lock reentrant."
 }
 
 func (v violation) describeBroken(holder *facts.Acquisition) (title, fix string) {
