@@ -97,14 +97,14 @@ func TestWhatIsNoTokenOfAHold(t *testing.T) {
 		e.Op.Process, e.Op.Thread = 7, 1
 		return e
 	}
-	count := func(t float64, owner, value string) history.Event {
-		return keyed(valued(server(t, "n1", "c1", "EVAL", owner, 10), value), "count:a")
+	count := func(t float64) history.Event { // The trace takes the value 1 for a token.
+		return keyed(server(t, "n1", "c1", "EVAL", "c1#2", 10), "count:a")
 	}
 	try(t, checks.Ownership, []trial{
 		{name: "a hold count of 1", want: Pass, history: with(basicHistory(
-			invoke(1, "c1", history.Acquire, 1), server(1.1, "n1", "c1", "EVAL", "c1#1", 10), count(1.1, "c1#2", ""),
+			invoke(1, "c1", history.Acquire, 1), server(1.1, "n1", "c1", "EVAL", "c1#1", 10), count(1.1),
 			ok(1.2, "c1", history.Acquire, 1),
-			invoke(2, "c1", history.Acquire, 2), server(2.1, "n1", "c1", "EVAL", "c1#1", 10), count(2.1, "", "2"),
+			invoke(2, "c1", history.Acquire, 2), server(2.1, "n1", "c1", "EVAL", "c1#1", 10), valued(count(2.1), "2"),
 			ok(2.2, "c1", history.Acquire, 2), final(3)), reentrant)},
 		{name: "the token beside which a request failed", want: Pass, history: basicHistory(join(
 			taken(1, "c1", 1, "c1#1"), secondThread(invoke(2, "c1", history.Acquire, 2)),

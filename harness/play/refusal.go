@@ -24,17 +24,6 @@ func asRefusal(lock impl.Spec, err error) error {
 	return Refusal{err}
 }
 
-// findRefusal returns the value of [Result.Refusal].
-func (r *Result) findRefusal() string {
-	if refusal, ok := errors.AsType[Refusal](r.Err); ok {
-		return errorText(refusal)
-	}
-	if r.Err != nil || r.History == nil {
-		return ""
-	}
-	return refusedAcquires(r.History)
-}
-
 // refusedAcquires returns the first error if every acquire failed before its deadline, without a command. Some
 // libraries take the TTL with each acquire, and can reject it only there.
 func refusedAcquires(h *history.History) (reason string) {

@@ -92,6 +92,9 @@ func Play(ctx context.Context, c Config) *Result {
 	if errors.Is(r.Err, cluster.ErrNotSimulated) {
 		r = &Result{Skipped: r.Err.Error(), Leaks: r.Leaks}
 	}
+	if refusal, ok := errors.AsType[Refusal](r.Err); ok {
+		r.Refusal = errorText(refusal)
+	}
 	r.Wall = time.Since(began)
 	r.declareVoid()
 	return r
@@ -139,7 +142,6 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 	r.Recorder.Observe(r.driver.Observe)
 
 	res := &Result{}
-	defer func() { res.Refusal = res.findRefusal() }()
 	if err := s.Begin(r.driver.Start); err != nil {
 		res.Err = errors.Join(err, r.driver.HealAll(), s.Close()) // no fault may strike a closed world
 		return res
@@ -162,7 +164,9 @@ func (r *Run) Play(ctx context.Context, s Stage) *Result {
 	if ctx.Err() != nil {
 		res.Err = errors.Join(res.Err, ErrInterrupted)
 	}
-	res.Err = errors.Join(res.Err, s.Close())
+	if res.Err = errors.Join(res.Err, s.Close()); res.Err == nil {
+		res.Refusal = refusedAcquires(res.History)
+	}
 	return res
 }
 
