@@ -60,7 +60,8 @@ func TestShortWaitDoesNotConfirmAKeyWithoutExpiry(t *testing.T) {
 		s := load(t, "calm")
 		s.Expect, s.Length, s.Final.Wait = nil, nemesis.TTLs(0.1), nemesis.TTLs(c.wait)
 		s.Nemesis = nemesis.Plan{{Fault: nemesis.LoseReply{Client: "c1", Node: "n1", Command: "EVAL", Nth: 1}}}
-		run, _ := runs.Kit{Settle: Settle}.PlayScenario(t.Context(), s, impl.Spec{Name: "mine", New: newLasting(c.take, dropOwn)}, store.Job{Seed: 1})
+		lock := impl.Spec{Name: "mine", New: newLasting(c.take, dropOwn)}
+		run, _ := runs.Kit{Settle: Settle}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
 		if len(violationsOf(run, checker.NoGrant)) == 0 {
 			t.Fatalf("nobody waited: %s %s", run.Outcome, run.Error)
 		}
