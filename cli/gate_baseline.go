@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/store"
@@ -31,7 +32,9 @@ func acceptFindings(
 			return result, err
 		}
 		fmt.Fprintf(io.err, "holdfast: the lock's runs differ: running gate %d of %d\n", n+1, varyingGates)
+		accepted := result.Accepted
 		result = again(result.Baseline.Findings)
+		result.Accepted = accepted
 	}
 	fmt.Fprintf(io.err, "holdfast: %s lacks the findings of the interrupted gate: repeat the command\n", path)
 	return result, nil
@@ -65,7 +68,6 @@ func updateBaseline(io streams, path string, g *reports.Gate) error {
 		fresh -= len(old.Findings)
 	}
 	fmt.Fprintf(io.err, "holdfast: %s: %s added, %d removed, %d in total\n", path, text.Count(fresh, "finding"), len(g.Vanished), len(updated.Findings))
-	g.Baseline = &reports.GateBaseline{File: path, Findings: append([]reports.Finding{}, updated.Findings...)}
-	g.Settle()
+	(*judge.Report)(g).Adopt(&judge.Baseline{File: path, Findings: append([]reports.Finding{}, updated.Findings...)})
 	return nil
 }

@@ -45,6 +45,11 @@ func (p *page) defect(d judge.Defect) {
 		label = marginLabel
 	}
 	p.heading(label, d.Title)
+	p.details(d)
+}
+
+// details prints what follows the heading of a defect.
+func (p *page) details(d judge.Defect) {
 	p.evidence(d, "  Invariant: ")
 	names := violationNames(d)
 	switch cause := d.Violation.Cause; {

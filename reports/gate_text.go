@@ -42,6 +42,7 @@ func (p *page) suiteResult(g *Gate, opt TextOptions) {
 		p.add("")
 		p.suspicion(d)
 	}
+	p.acceptedDefects(g)
 	defects := g.Defects
 	if !opt.AllInFull {
 		defects = joinLeaseLimits(defects)
@@ -102,6 +103,15 @@ func (g *Gate) judgingCommand() string {
 		}
 	}
 	return AsCalled("holdfast gate --suite auto --lock ") + lock
+}
+
+// acceptedDefects prints in full what the gate has just added to its baseline. Later gates only name it.
+func (p *page) acceptedDefects(g *Gate) {
+	for _, d := range g.Accepted {
+		p.add("")
+		p.coloredHeading("ACCEPTED "+severityLabel(d.Severity), yellow, g.lockPrefix(d.Lock)+d.Title)
+		p.details(d)
+	}
 }
 
 func (p *page) paintedResult(g *Gate) string {

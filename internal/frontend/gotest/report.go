@@ -45,15 +45,19 @@ func (s *session) startReport(mode judge.Mode) error {
 	return err
 }
 
+// readBaseline takes a missing file for an empty one, so that a first test shows what there is to accept.
 func readBaseline(path string) (*store.Baseline, error) {
 	b, err := store.ReadBaseline(path)
-	switch missing := errors.Is(err, fs.ErrNotExist); {
-	case missing && enabled(acceptVariable):
+	if errors.Is(err, fs.ErrNotExist) {
 		return &store.Baseline{}, nil
-	case missing:
-		return nil, fmt.Errorf("%w; run go test with %s=1 to create it", err, acceptVariable)
 	}
 	return b, err
+}
+
+// lacksBaseline reports whether the test names a baseline that does not exist.
+func (s *session) lacksBaseline() bool {
+	_, err := os.Stat(s.Baseline)
+	return s.Baseline != "" && errors.Is(err, fs.ErrNotExist)
 }
 
 // baselines lets parallel tests add to one file.
@@ -63,7 +67,7 @@ var baselines sync.Mutex
 func (s *session) accept() error {
 	s.t.Helper()
 	found := s.report.Acceptable()
-	if len(found) == 0 {
+	if len(found) == 0 && !s.lacksBaseline() {
 		return nil
 	}
 	if s.Baseline == "" {
@@ -84,8 +88,7 @@ func (s *session) accept() error {
 		return err
 	}
 	s.t.Logf("holdfast: %s: findings accepted: %d, new: %d", s.Baseline, len(b.Findings), len(b.Findings)-before)
-	s.report.Baseline.Findings = b.Findings
-	s.report.Evaluate()
+	s.report.Adopt(&judge.Baseline{File: s.Baseline, Findings: b.Findings})
 	return nil
 }
 
@@ -111,7 +114,7 @@ func (s *session) conclude() {
 	s.markSubtests()
 }
 
-// print prints the report's text, and fails the test unless the report has passed.
+// print prints the report's text, and fails the test unless the report has passed and its baseline exists.
 func (s *session) print(text string) {
 	s.t.Helper()
 	switch {
@@ -122,6 +125,10 @@ func (s *session) print(text string) {
 		s.t.Log(text)
 	default: // t.Log would be discarded
 		fmt.Printf("holdfast: %s: %s\n", s.t.Name(), text)
+	}
+	if s.lacksBaseline() {
+		s.t.Errorf("holdfast: the baseline %s does not exist; review the report above, and run go test with %s=1 to create it",
+			s.Baseline, acceptVariable)
 	}
 }
 

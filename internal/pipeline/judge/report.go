@@ -86,6 +86,8 @@ type Report struct {
 	Counts      map[Status]int `json:"counts"`
 	// Defects has one entry per cause, bugs first.
 	Defects []Defect `json:"defects,omitempty"`
+	// Accepted has the defects that this execution has added to the baseline, as they were when they failed it.
+	Accepted []Defect `json:"-"`
 	// Suspicions has one entry per cause of the cases that are suspected.
 	Suspicions []Defect `json:"suspicions,omitempty"`
 	// NotTested lists what the suite could not test or left out.
@@ -122,6 +124,21 @@ func (r *Report) Evaluate() {
 	r.collectGaps()
 	r.compareBaseline(slices.Concat(rated...))
 	r.ExitCode = r.tally().ExitCode()
+}
+
+// Adopt evaluates the report with an updated baseline, and adds the defects that no longer fail it to Accepted.
+func (r *Report) Adopt(updated *Baseline) {
+	before := r.Defects
+	r.Baseline = updated
+	r.Evaluate()
+	for _, d := range before {
+		stillFails := slices.ContainsFunc(r.Defects, func(o Defect) bool {
+			return o.State == New && o.Lock == d.Lock && o.Title == d.Title
+		})
+		if d.State == New && !stillFails {
+			r.Accepted = append(r.Accepted, d)
+		}
+	}
 }
 
 // CompareCases orders cases as the suite does.
