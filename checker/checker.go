@@ -88,6 +88,10 @@ type Found struct {
 	Fix       string          `json:"fix,omitempty"`
 	// Because is the evidence for the exemption, such as "n3 lost c1's key at 2.00s".
 	Because []string `json:"because,omitempty"`
+	// Call is the call that misbehaves, such as "release". FaultTTLs is the length of the longest fault before the
+	// violation, if all of them are delays or errors. Neither is set for a design limit.
+	Call      string   `json:"call,omitempty"`
+	FaultTTLs *float64 `json:"fault_ttls,omitempty"`
 	// EffectOf is the key of the cause, if the violation followed from another one of the same incident.
 	EffectOf string `json:"effect_of,omitempty"`
 	// Unlisted counts the further violations of the same kind and cause that the result omits.

@@ -84,6 +84,9 @@ func (p *page) evidence(d judge.Defect, label string) {
 		p.addWrapped("  ", clip(howShown(d.Violation)))
 	}
 	p.stack(stackLines(clip(d.Stack)))
+	if d.Spread != "" {
+		p.addWrapped("  New:    ", clip(d.Spread))
+	}
 	if d.Fix != "" {
 		p.addWrapped("  Fix:    ", clip(d.Fix))
 	}

@@ -22,7 +22,7 @@ func (f *Findings) Finding(g Group) reports.Finding {
 func (f *Findings) accept(known []reports.Finding) {
 	var rest []Group
 	for _, g := range f.Groups {
-		if !g.Excused && reports.Has(known, f.Finding(g)) {
+		if !g.Excused && judge.Accepts(known, f.Finding(g)) {
 			f.Accepted = append(f.Accepted, g)
 		} else {
 			rest = append(rest, g)

@@ -85,6 +85,7 @@ func (e Exploration) Cases(f *Findings, err error) []reports.Case {
 		c := e.Case()
 		c.Part, c.Scenario, c.Repeat = i+1, f.Finding(g).Scenario, cmp.Or(g.Repeat, c.Repeat)
 		g.run.Scenario, g.run.Repeat, c.Run = c.Scenario, c.Repeat, &g.run
+		c.Extents = g.extents
 		cases = append(cases, c)
 	}
 	return cases

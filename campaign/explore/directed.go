@@ -15,8 +15,13 @@ import (
 // only what no other plan has shown, so that a finding keeps the name that baselines have for it.
 func (x *searcher) runDirected(ctx context.Context) {
 	f := x.findings
-	isRunnable := f.calls != nil && f.stoppedEarly == "" && !x.stalls.any()
+	isRunnable := f.calls != nil && f.stoppedEarly == ""
 	if !x.Directed || !isRunnable || x.stopped {
+		return
+	}
+	if x.stalls.any() {
+		f.unjudged = append(f.unjudged, "each call in each state, and the other directed plans: "+
+			"the lock hangs or stalls the simulator")
 		return
 	}
 	plans := slices.Concat(x.callPlans(), x.waiterPlans(), x.hazardPlans())

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -18,7 +19,7 @@ import (
 const (
 	// drawnCause is the cause of every finding of a drawn plan, so that a baseline entry holds
 	// for other seeds too.
-	drawnCause = "a drawn plan"
+	drawnCause = judge.DrawnPlan
 	// plansPerWorkload counts the run without faults, which shows where to inject them.
 	plansPerWorkload = 8
 	// workloadsPerBatch gives several workers something to do at once.

@@ -50,6 +50,8 @@ type Group struct {
 	best plan
 	// run is the result of best.
 	run reports.Run
+	// extents describes the run before it was shrunk; see [judge.Case.Extents].
+	extents []judge.Extent
 }
 
 // Scenario returns the group's shortest plan and its TTL, which is zero for the search's own.
@@ -90,10 +92,15 @@ type sorter struct {
 	groups map[string]*Group
 	// causes has a run for each defect, in case no group's shortest run shows it.
 	causes map[string]Group
+	// places has the calls and sites at which the runs in groups have shown each defect, by its title.
+	places map[string]judge.Set
 }
 
 func newSorter() *sorter {
-	return &sorter{usual: map[string]bool{}, streamed: map[string]bool{}, bugs: map[string]bool{}, groups: map[string]*Group{}, causes: map[string]Group{}}
+	return &sorter{
+		usual: map[string]bool{}, streamed: map[string]bool{}, bugs: map[string]bool{}, groups: map[string]*Group{},
+		causes: map[string]Group{}, places: map[string]judge.Set{},
+	}
 }
 
 // recordUsual records the violations of a run without faults.
@@ -164,9 +171,25 @@ func (s *sorter) group(p plan, got assessment) Group {
 // repeats reports whether a drawn or directed plan shows a bug that is already known. Its other violations
 // may be effects of that bug.
 func (s *sorter) repeats(p plan, got assessment) bool {
-	return (p.drawn || p.directed) && slices.ContainsFunc(judge.Causes(got.run), func(c reports.Cause) bool {
+	if !p.drawn && !p.directed || p.directed && s.showsNewPlace(got.run) {
+		return false
+	}
+	return slices.ContainsFunc(judge.Causes(got.run), func(c reports.Cause) bool {
 		return c.Severity() == checks.Bug && s.bugs[c.Name()]
 	})
+}
+
+// showsNewPlace reports whether a run shows only defects that others have shown, but one of them in another call or
+// at another site. A run without faults never counts, because an older baseline would not accept its trigger.
+func (s *sorter) showsNewPlace(r reports.Run) (isNew bool) {
+	for _, e := range judge.Extents(r) {
+		known, isShown := s.places[e.Title]
+		if !isShown {
+			return false
+		}
+		isNew = isNew || known.With(e.Places()...) != known
+	}
+	return isNew && len(r.Triggers) > 0
 }
 
 // add puts a run into its group.
@@ -178,6 +201,9 @@ func (s *sorter) add(p plan, got assessment) {
 		if v.Severity == checks.Bug {
 			s.bugs[checks.Name(v.Check, v.Kind)] = true
 		}
+	}
+	for _, e := range judge.Extents(got.run) {
+		s.places[e.Title] = s.places[e.Title].With(e.Places()...)
 	}
 	key := groupKey(p, got)
 	g, ok := s.groups[key]

@@ -111,8 +111,10 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			return nil, nil
 		}
 		baseResults = append(baseResults, x.sorter.assess(p, run))
-		if h == nil {
-			continue // the run crashed, which take has recorded
+		if h == nil { // the run crashed, which take has recorded
+			x.findings.unjudged = append(x.findings.unjudged,
+				fmt.Sprintf("the faults in the search's %s run, which is cut short even without them", cmp.Or(m, "calm")))
+			continue
 		}
 		if h.Header.Stopped != "" { // each command of the loop would be an injection point
 			x.findings.stoppedEarly = h.Header.Stopped

@@ -69,7 +69,7 @@ func (x *searcher) shrink(ctx context.Context, g *Group) {
 			s.defects = append(s.defects, defectKey(c))
 		}
 	}
-	g.Shrunk = &Shrinking{From: sizeOf(g.best, g.run)}
+	g.Shrunk, g.extents = &Shrinking{From: sizeOf(g.best, g.run)}, judge.Extents(g.run)
 	if !stalled(g.run) { // each such run takes seconds
 		for slices.ContainsFunc(simpler(g.best), s.try) {
 		}

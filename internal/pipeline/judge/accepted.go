@@ -23,6 +23,10 @@ type AcceptedDefect struct {
 	Also  Set    `json:"also,omitempty"`
 	// Triggers are the kinds of fault that showed it; see [Triggers].
 	Triggers Set `json:"triggers"`
+	// MinFaultTTLs, Calls and Sites limit the accepted [Extent]. One that is missing sets no limit.
+	MinFaultTTLs float64 `json:"min_fault_ttls,omitempty"`
+	Calls        Set     `json:"calls,omitempty"`
+	Sites        Set     `json:"sites,omitempty"`
 }
 
 // CheckAcceptedDefect returns an error if the defect of a baseline's entry is incomplete or misspelled.
@@ -39,6 +43,8 @@ func CheckAcceptedDefect(f Finding) error {
 		return fmt.Errorf("its defect has the severity %q: use one of %q", d.Severity, checks.Severities())
 	case d.Triggers == "":
 		return fmt.Errorf("its defect has no triggers: use some of %q", allTriggers)
+	case d.MinFaultTTLs < 0:
+		return fmt.Errorf("its defect has a min_fault_ttls of %g: use a positive number, or leave it out", d.MinFaultTTLs)
 	}
 	for _, trigger := range d.Triggers.Items() {
 		if !slices.Contains(allTriggers, trigger) {
@@ -76,12 +82,17 @@ func (s *Set) UnmarshalJSON(text []byte) error {
 	return err
 }
 
-// occurrence returns the entry that accepts exactly what one run shows of a cause.
-func occurrence(cause Cause, c *Case) Finding {
-	d := AcceptedDefect{Severity: cause.Severity(), Title: cause.Title(), Triggers: Set("").With(c.Run.Triggers...)}
+// defectTitle returns the title that a baseline has for a cause.
+func defectTitle(cause Cause) string {
 	if site := CrashSite(cause.result.Reason); cause.Check == checks.Conduct && site != "" {
-		d.Title += " in " + site
+		return cause.Title() + " in " + site
 	}
+	return cause.Title()
+}
+
+// occurrence returns the entry that accepts what one run shows of a cause, whatever its extent.
+func occurrence(cause Cause, c *Case) Finding {
+	d := AcceptedDefect{Severity: cause.Severity(), Title: defectTitle(cause), Triggers: Set("").With(c.Run.Triggers...)}
 	switch {
 	case c.Scenario == calmScenario:
 		d.Triggers = triggerCalm
@@ -97,8 +108,12 @@ var symptomChecks = []string{
 	checks.Exclusion, checks.Updates, checks.Linearizability, checks.Lease, checks.Liveness, checks.Orphans,
 }
 
-// covers reports whether an entry accepts an occurrence: the same defect, which needs no less than it did.
-func (f Finding) covers(o Finding) bool {
+func isSymptom(check, kind string) bool {
+	return slices.Contains(symptomChecks, check) || kind == checker.NoButKept
+}
+
+// names reports whether an entry is about the defect of an occurrence.
+func (f Finding) names(o Finding) bool {
 	accepted, found := f.Defect, o.Defect
 	if accepted.Title == "" || f.Lock != o.Lock || accepted.Severity != found.Severity {
 		return false
@@ -106,26 +121,40 @@ func (f Finding) covers(o Finding) bool {
 	// Whether anybody runs into a key that is left until it expires depends on timing alone.
 	leavesKey := f.Check == checks.Orphans || f.Kind == checker.NoButKept
 	isEffect := leavesKey && found.Title == titleBlockedUntilExpiry
+	return accepted.Title == found.Title || accepted.Also.has(found.Title) || isEffect
+}
+
+// covers reports whether an entry is about the defect of an occurrence, and accepts its triggers.
+func (f Finding) covers(o Finding) bool {
+	accepted, found := f.Defect, o.Defect
 	switch {
-	case accepted.Title != found.Title && !accepted.Also.has(found.Title) && !isEffect:
+	case !f.names(o):
 		return false
 	case accepted.Triggers.has(triggerCalm) || found.Triggers == triggerCalm:
 		return accepted.Triggers.has(triggerCalm)
 	case accepted.Triggers.has(triggerWorkload) || found.Triggers == triggerWorkload:
 		return accepted.Triggers.has(triggerWorkload)
 	}
-	isSymptom := slices.Contains(symptomChecks, o.Check) || o.Kind == checker.NoButKept
-	namesCause := found.Severity == checks.Limit || !isSymptom
+	namesCause := found.Severity == checks.Limit || !isSymptom(o.Check, o.Kind)
 	return namesCause || slices.ContainsFunc(found.Triggers.Items(), accepted.Triggers.has)
 }
 
 // Widen returns the entry that accepts both f and o, and reports whether they are entries for one defect.
+// It adds no limit that f lacks.
 func (f Finding) Widen(o Finding) (Finding, bool) {
-	d := &f.Defect
-	if d.Title == "" || f.Lock != o.Lock || d.Title != o.Defect.Title || d.Severity != o.Defect.Severity {
+	d, other := &f.Defect, o.Defect
+	if d.Title == "" || f.Lock != o.Lock || d.Title != other.Title || d.Severity != other.Severity {
 		return f, false
 	}
-	d.Also, d.Triggers = d.Also.With(o.Defect.Also.Items()...), d.Triggers.With(o.Defect.Triggers.Items()...)
+	d.Also, d.Triggers = d.Also.With(other.Also.Items()...), d.Triggers.With(other.Triggers.Items()...)
+	d.MinFaultTTLs = min(d.MinFaultTTLs, other.MinFaultTTLs)
+	if d.Calls != "" {
+		d.Calls = d.Calls.With(other.Calls.Items()...)
+	}
+	// A union would count a renamed site twice.
+	if d.Sites != "" && len(other.Sites.Items()) > len(d.Sites.Items()) {
+		d.Sites = other.Sites
+	}
 	return f, true
 }
 
@@ -158,7 +187,7 @@ func (r *Report) newDefects() (entries []Finding) {
 	}
 	for _, d := range mergeDefects(all) {
 		if d.State == New && len(d.occurrences) > 0 {
-			entries = append(entries, entryOf(d.occurrences))
+			entries = append(entries, r.bounded(entryOf(d.occurrences)))
 		}
 	}
 	return entries

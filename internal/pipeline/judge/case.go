@@ -59,6 +59,9 @@ type Case struct {
 	Calls *Calls `json:"calls,omitempty"`
 	// Varies is true if the search has seen a run of the lock differ from its replay.
 	Varies bool `json:"varies,omitempty"`
+	// Extents is set if Run is a shrunk plan's. It describes the plan as it was found, because shrinking also
+	// shortens faults, and which plan is shrunk depends on timing.
+	Extents []Extent `json:"extents,omitempty"`
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`
@@ -124,11 +127,14 @@ type rating struct {
 	Violation checker.Found
 	Severity  checks.Severity
 	State     State
-	// occurrence is set if the finding is a cause.
+	// occurrence and extent are set if the finding is a cause.
 	occurrence Finding
+	extent     Extent
+	// spread is [Defect.Spread].
+	spread string
 }
 
-// matches reports whether an entry of a baseline stands for the finding.
+// matches reports whether an entry of a baseline stands for the finding, whatever its extent.
 func (f rating) matches(entry Finding) bool {
 	return entry.accepts(f.Finding) || entry.covers(f.occurrence)
 }
@@ -137,6 +143,17 @@ func (r *Report) countsCauses() bool { return r.Mode != ModeGate && r.Mode != Mo
 
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
+	all := r.findingsOf(c)
+	if c.Margin == nil {
+		for i := range all {
+			all[i].State, all[i].spread = r.state(c, all[i], all)
+		}
+	}
+	return all
+}
+
+// findingsOf returns the findings of a case with their severities. Only a margin's have a state.
+func (r *Report) findingsOf(c *Case) []rating {
 	if _, excused := r.inapplicable(c); excused || c.Run == nil || c.Suspected {
 		return nil
 	}
@@ -155,39 +172,38 @@ func (r *Report) rate(c *Case) []rating {
 			f.Cause = cause.Found.Cause
 			all = append(all, rating{
 				Finding: f, Violation: cause.Found, Severity: cause.Severity(), occurrence: occurrence(cause, c),
+				extent: c.extent(cause),
 			})
 		}
-	}
-	for i := range all {
-		all[i].State = r.state(c, all[i], all)
 	}
 	return all
 }
 
-func (r *Report) state(c *Case, f rating, all []rating) State {
+func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string) {
 	waiver := InSuiteSearch
 	if r.Mode == ModeExplore {
 		waiver = InSearch
 	}
 	// If a run also has a finding that is the lock's fault, data loss on its servers is incidental.
 	waivable := c.Part > 0 || r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
+	isKnown, spread := r.compareWithBaseline(f)
 	switch {
 	case !f.Severity.AtLeast(r.Threshold(c)), waivable && Waived(f.Violation, waiver):
-		return Tolerated
+		return Tolerated, ""
 	case harmless(f.Violation):
-		return Tolerated
+		return Tolerated, ""
 	case r.countsCauses() && f.Check == checks.Conduct && c.Scenario == calmScenario:
-		return New
-	case slices.ContainsFunc(r.accepted(), f.matches):
-		return Known
+		return New, ""
+	case isKnown:
+		return Known, ""
 	case r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool {
 		// Baselines of earlier releases name only the first cause in a chain.
 		related := o.Check == f.Check || checks.LeadsTo(checks.Name(o.Check, o.Kind), checks.Name(f.Check, f.Kind))
 		return related && o.Severity.AtLeast(f.Severity) && Accepts(r.accepted(), o.Finding)
 	}):
-		return Known
+		return Known, ""
 	}
-	return New
+	return New, spread
 }
 
 // evaluate sets the status and the findings of a case. Accepted findings do not hide that the

@@ -80,6 +80,9 @@ func classify(trace func() *attribution.Trace, results []checker.Result, setup S
 			if e != nil {
 				v.Severity, v.Exemption = e.Severity, e.Name
 			}
+			if v.Severity != checks.Limit {
+				v.noteExtent()
+			}
 			if r.Name == checks.Exclusion {
 				run.noteOverlap(v)
 			}

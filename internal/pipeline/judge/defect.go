@@ -20,6 +20,8 @@ type Defect struct {
 	// Effects are the other violations that the cause led to, as "check: kind".
 	Effects []string `json:"effects,omitempty"`
 	Fix     string   `json:"fix,omitempty"`
+	// Spread explains why the baseline does not accept this occurrence of a defect that it lists.
+	Spread string `json:"spread,omitempty"`
 	// Stack is where the lock panicked or hangs.
 	Stack     string        `json:"stack,omitempty"`
 	Violation checker.Found `json:"violation"`
@@ -95,7 +97,7 @@ func defectsOf(c *Case, rated []rating) []Defect {
 		}
 		for _, f := range rated {
 			if cause.includes(f.Finding) && d.Severity.AtLeast(f.Severity) && f.State.compare(d.State) < 0 {
-				d.State = f.State
+				d.State, d.Spread = f.State, f.spread
 			}
 		}
 		all = append(all, d)
@@ -173,6 +175,11 @@ func (d *Defect) sameCause(o *Defect) bool {
 	}
 	sameCode := len(d.Violation.Calls) > 0 && slices.Equal(d.Violation.Calls, o.Violation.Calls) && checks.LeadsTo(d.Name(), o.Name())
 	return sameCode || d.Fix != "" && d.Fix == o.Fix || slices.Contains(d.Effects, o.Name())
+}
+
+// endsRun reports whether the defect ends its run or leaves clients waiting, so that their later calls are not made.
+func (d *Defect) endsRun() bool {
+	return d.Check == checks.Conduct || d.Check == checks.Liveness && d.Severity == checks.Bug
 }
 
 // overlapsWithoutFault reports whether the lock admits two holders in the calm scenario.

@@ -102,8 +102,8 @@ func (r *Report) gapState(g Gap) State {
 	return New
 }
 
-// collectGaps lists what was not tested, with equal gaps merged, worst first.
-func (r *Report) collectGaps() {
+// collectGaps lists what was not tested, with equal gaps merged, worst first. It needs the defects of each case.
+func (r *Report) collectGaps(defects []Defect) {
 	r.NotTested = nil
 	index := map[Gap]int{}
 	add := func(g Gap) {
@@ -129,6 +129,12 @@ func (r *Report) collectGaps() {
 				gap.Code = c.OmittedCodes[i]
 			}
 			add(gap)
+		}
+	}
+	for _, d := range defects {
+		if d.State == Known && d.endsRun() {
+			reason := "the rest of the run, which a known bug cuts short: " + d.Title
+			add(Gap{Lock: d.Lock, Scenario: d.Scenarios[0], Reason: reason, State: Tolerated})
 		}
 	}
 	runs := r.runsByScenario()

@@ -100,6 +100,9 @@ type Report struct {
 	Untested []Finding `json:"untested"`
 	Baseline *Baseline `json:"baseline,omitempty"`
 	Cases    []Case    `json:"cases"`
+
+	// unacceptedSites has the result of [Report.newSites] for each entry of the baseline.
+	unacceptedSites map[Finding]Set
 }
 
 // Evaluate fills in everything that follows from the cases, the threshold and the baseline.
@@ -107,6 +110,7 @@ func (r *Report) Evaluate() {
 	r.Schema = ReportSchema
 	slices.SortFunc(r.Cases, CompareCases)
 	r.Counts = map[Status]int{CaseFailed: 0, CaseError: 0, CaseUnknown: 0, CaseSkipped: 0, CaseKnown: 0, CasePassed: 0}
+	r.findNewSites()
 	rated := make([][]rating, len(r.Cases))
 	var defects, suspicions []Defect
 	for i := range r.Cases {
@@ -121,7 +125,7 @@ func (r *Report) Evaluate() {
 	}
 	r.Defects, r.Suspicions = mergeDefects(defects), mergeDefects(suspicions)
 	r.collectFindings(rated)
-	r.collectGaps()
+	r.collectGaps(defects)
 	r.compareBaseline(slices.Concat(rated...))
 	r.ExitCode = r.tally().ExitCode()
 }
