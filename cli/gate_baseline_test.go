@@ -33,6 +33,9 @@ func TestABaselineTakesInWhatVaries(t *testing.T) {
 		if err != nil || result.ExitCode != reports.ExitExpected {
 			t.Fatalf("exit code %d: %v", result.ExitCode, err)
 		}
+		if shown := len(result.Accepted); shown != len(want.Items()) {
+			t.Errorf("varies is %v: %d defects are shown, want one for each gate that has added one", varies, shown)
+		}
 		b, err := store.ReadBaseline(path)
 		if err != nil || len(b.Findings) != 1 || b.Findings[0].Defect.Triggers != want {
 			t.Errorf("varies is %v: the baseline is %+v (%v), want one entry with %q", varies, b, err, want)

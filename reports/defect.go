@@ -45,11 +45,14 @@ func (p *page) defect(d judge.Defect) {
 		label = marginLabel
 	}
 	p.heading(label, d.Title)
-	p.details(d)
+	p.details(d, d.Severity != checks.Limit || d.Check == judge.InvariantCheck || isMarginDefect(d))
 }
 
 // details prints what follows the heading of a defect.
-func (p *page) details(d judge.Defect) {
+func (p *page) details(d judge.Defect, withSchedule bool) {
+	if !withSchedule {
+		d.Violation.Schedule = nil
+	}
 	p.evidence(d, "  Invariant: ")
 	names := violationNames(d)
 	switch cause := d.Violation.Cause; {
@@ -77,9 +80,7 @@ func (p *page) evidence(d judge.Defect, label string) {
 		p.add(label + Printable(strings.TrimSuffix(l, "\n")))
 		label = strings.Repeat(" ", len(label))
 	}
-	if d.Severity != checks.Limit || d.Check == judge.InvariantCheck || isMarginDefect(d) {
-		p.schedule(d.Violation.Schedule)
-	}
+	p.schedule(d.Violation.Schedule)
 	if s := d.Violation.Shown; s != nil && s.Tried != "" && d.Severity != checks.Limit {
 		p.addWrapped("  ", clip(howShown(d.Violation)))
 	}

@@ -110,7 +110,7 @@ func (p *page) acceptedDefects(g *Gate) {
 	for _, d := range g.Accepted {
 		p.add("")
 		p.coloredHeading("ACCEPTED "+severityLabel(d.Severity), yellow, g.lockPrefix(d.Lock)+d.Title)
-		p.details(d)
+		p.details(d, true)
 	}
 }
 

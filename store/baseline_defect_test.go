@@ -15,6 +15,8 @@ func TestADefectInABaselineMustBeComplete(t *testing.T) {
 		`"scenario": "calm", ` + defect:             false,
 		`"scenario": "*", "defect": {"title": "t"}`: false,
 
+		`"scenario": "*", ` + strings.Replace(defect, "]", `], "min_fault_ttls": -1`, 1): false,
+
 		`"scenario": "*", ` + strings.Replace(defect, "crash", "carsh", 1):  false,
 		`"scenario": "*", ` + strings.Replace(defect, "bug", "critical", 1): false,
 	} {

@@ -255,3 +255,20 @@ func TestAWriteThatNoLockCanStop(t *testing.T) {
 		t.Errorf("a lock that reports no end has passed: %s", titles(f))
 	}
 }
+
+func TestADirectedPlanAddsAnotherCallOfAKnownBug(t *testing.T) {
+	s := newSorter()
+	for _, c := range []struct {
+		call string
+		want int
+	}{{"release", 1}, {"release", 1}, {"extend", 2}} {
+		run := violating("answers yes-but-gone")
+		run.Triggers, run.Checks[0].Violations[0].Call = []string{"delay"}, c.call
+		p := planWith(fault{kind: fmt.Sprint("plan ", len(s.groups))})
+		p.directed = true
+		s.add(p, s.assess(p, run))
+		if len(s.groups) != c.want {
+			t.Errorf("after a wrong answer of %s there are %d groups, want %d", c.call, len(s.groups), c.want)
+		}
+	}
+}

@@ -1,7 +1,9 @@
 package idioms
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"io"
 	"sync"
@@ -40,6 +42,35 @@ func (m *hookedLock) Close() error { return m.Lock.(io.Closer).Close() }
 
 func withoutCleanUp(env holdfast.Env) (holdfast.Lock, error) {
 	return mutant.New(env, mutant.Mistakes{NoCleanUp: true})
+}
+
+// deleting returns the constructor of a lock whose release ignores its token. With twoSites, the client c2 does so in
+// another line.
+func deleting(twoSites bool) impl.New {
+	return func(env holdfast.Env) (holdfast.Lock, error) {
+		return &deletingLock{env.Nodes[0].Client(env.Nodes[0].Options()), env, twoSites && env.Client == "c2"}, nil
+	}
+}
+
+type deletingLock struct {
+	redis.UniversalClient
+	env     holdfast.Env
+	unlinks bool
+}
+
+func (l *deletingLock) Acquire(ctx context.Context) (holdfast.Lease, error) {
+	isSet, err := l.SetNX(ctx, l.env.Name, rand.Text(), l.env.TTL).Result()
+	if err != nil || !isSet {
+		return nil, cmp.Or[error](err, holdfast.ErrNotObtained)
+	}
+	return l, nil
+}
+
+func (l *deletingLock) Release(ctx context.Context) error {
+	if l.unlinks {
+		return l.Unlink(ctx, l.env.Name).Err()
+	}
+	return l.Del(ctx, l.env.Name).Err()
 }
 
 type nilLease struct{}

@@ -28,6 +28,9 @@ func Entries() []known.Entry {
 	return slices.Concat(known.OfKind(known.GoTest, tests), known.OfKind(known.GoLock, locks))
 }
 
+// stepOfOverlap is part of the schedule of two holders.
+const stepOfOverlap = "acquires the lock while"
+
 func leaseSuite(build impl.New) holdfast.Config {
 	return holdfast.Config{Suite: holdfast.SuiteLease, New: build}
 }
@@ -113,8 +116,30 @@ var tests = []known.Entry{
 			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New, Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json")})
 		},
 		Want: known.Want{
-			Prints: []string{"accepted.json: findings accepted: 1, new: 1"},
+			Prints: []string{"accepted.json: findings accepted: 1, new: 1", "ACCEPTED LIMIT  no renewal", stepOfOverlap},
 		},
+	},
+	{
+		Name: "a baseline that does not exist yet",
+		Test: func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "accepted.json")
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: deleting(false), Baseline: path})
+		},
+		Want: known.Want{Fails: true, Prints: []string{"BUG  release deletes", stepOfOverlap, "HOLDFAST_ACCEPT=1 to create it"}},
+	},
+	{
+		Name: "a known bug at a second site",
+		Test: func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "accepted.json")
+			config := holdfast.Config{Suite: holdfast.SuiteAuto, Scenarios: []string{"slow-work"}, Baseline: path}
+			t.Setenv("HOLDFAST_ACCEPT", "1")
+			config.New = deleting(false)
+			holdfast.TestWith(t, config)
+			t.Setenv("HOLDFAST_ACCEPT", "0")
+			config.New = deleting(true)
+			holdfast.TestWith(t, config)
+		},
+		Want: known.Want{Fails: true, Prints: []string{"ACCEPTED BUG  release deletes", "New:    The baseline accepts this only in"}},
 	},
 	{
 		Name: "FailOn raises the threshold",
