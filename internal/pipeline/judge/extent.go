@@ -103,6 +103,9 @@ func (v violation) noteExtent() {
 		v.Call = v.History.Events[i].Op.F
 	}
 	_, last := v.Span(v.Found)
+	if holder := v.acquisition(checker.RoleHolder); holder != nil { // a missing renewal is no event
+		last = max(last, holder.LeaseEnd)
+	}
 	var lengths []float64
 	for i := range v.Faults {
 		if fault := &v.Faults[i]; fault.Start <= last {

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
 
-// TestTheLengthOfAFault runs a lock whose late renewal lets a second client in after one TTL, whatever the fault.
+// TestTheLengthOfAFault runs a lock whose renewal comes too late after one TTL, whatever the fault.
 func TestTheLengthOfAFault(t *testing.T) {
 	const (
 		noLength = -1
@@ -23,7 +23,7 @@ func TestTheLengthOfAFault(t *testing.T) {
 	} {
 		run, _ := simulate(t, lateRenewer, longWork, faults)
 		got := float64(noLength)
-		if length := firstOf(t, run.Checks, checks.Exclusion).FaultTTLs; length != nil {
+		if length := firstOf(t, run.Checks, checks.Renewal).FaultTTLs; length != nil {
 			got = *length
 		}
 		if got != want {

@@ -131,7 +131,7 @@ var tests = []known.Entry{
 		Name: "a known bug at a second site",
 		Test: func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "accepted.json")
-			config := holdfast.Config{Suite: holdfast.SuiteAuto, Scenarios: []string{"slow-work"}, Baseline: path}
+			config := holdfast.Config{Suite: holdfast.SuiteAuto, Baseline: path}
 			t.Setenv("HOLDFAST_ACCEPT", "1")
 			config.New = deleting(false)
 			holdfast.TestWith(t, config)
