@@ -112,8 +112,8 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 		baseResults = append(baseResults, x.sorter.assess(p, run))
 		if h == nil { // the run crashed, which take has recorded
-			x.findings.unjudged = append(x.findings.unjudged,
-				fmt.Sprintf("the faults in the search's %s run, which is cut short even without them", cmp.Or(m, "calm")))
+			const gap = "the faults in the search's %s run, which is cut short even without them"
+			x.findings.unjudged = append(x.findings.unjudged, fmt.Sprintf(gap, cmp.Or(m, "calm")))
 			continue
 		}
 		if h.Header.Stopped != "" { // each command of the loop would be an injection point

@@ -127,8 +127,8 @@ func (s *session) print(text string) {
 		fmt.Printf("holdfast: %s: %s\n", s.t.Name(), text)
 	}
 	if s.lacksBaseline() {
-		s.t.Errorf("holdfast: the baseline %s does not exist; review the report above, and run go test with %s=1 to create it",
-			s.Baseline, acceptVariable)
+		s.t.Errorf("holdfast: the baseline %s does not exist; review the report above, "+
+			"and run go test with %s=1 to create it", s.Baseline, acceptVariable)
 	}
 }
 

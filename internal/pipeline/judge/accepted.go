@@ -44,7 +44,7 @@ func CheckAcceptedDefect(f Finding) error {
 	case d.Triggers == "":
 		return fmt.Errorf("its defect has no triggers: use some of %q", allTriggers)
 	case d.MinFaultTTLs < 0:
-		return fmt.Errorf("its defect has a min_fault_ttls of %g: use a positive number, or leave it out", d.MinFaultTTLs)
+		return fmt.Errorf("its defect has a min_fault_ttls of %g: use a positive number", d.MinFaultTTLs)
 	}
 	for _, trigger := range d.Triggers.Items() {
 		if !slices.Contains(allTriggers, trigger) {

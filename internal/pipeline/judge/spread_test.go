@@ -82,7 +82,8 @@ func TestAKnownDefectMayNotSpread(t *testing.T) {
 func TestAnEntryWithoutAnExtentAcceptsAny(t *testing.T) {
 	baseline := strictGate(nil, changed("s", deleted)).Acceptable()
 	r := strictGate(baseline,
-		changed("s", deleted, after(0), sentBy("a.go:1 (*L).Release")), changed("s", deleted, sentBy("a.go:9 (*L).Extend")))
+		changed("s", deleted, after(0), sentBy("a.go:1 (*L).Release")),
+		changed("s", deleted, sentBy("a.go:9 (*L).Extend")))
 	if r.ExitCode != ExitExpected {
 		t.Errorf("exit code %d: %s", r.ExitCode, r.Defects[0].Spread)
 	}

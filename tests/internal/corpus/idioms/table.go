@@ -125,7 +125,10 @@ var tests = []known.Entry{
 			path := filepath.Join(t.TempDir(), "accepted.json")
 			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: deleting(false), Baseline: path})
 		},
-		Want: known.Want{Fails: true, Prints: []string{"BUG  release deletes", stepOfOverlap, "HOLDFAST_ACCEPT=1 to create it"}},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"BUG  release deletes", stepOfOverlap, "HOLDFAST_ACCEPT=1 to create it"},
+		},
 	},
 	{
 		Name: "a known bug at a second site",
@@ -139,7 +142,10 @@ var tests = []known.Entry{
 			config.New = deleting(true)
 			holdfast.TestWith(t, config)
 		},
-		Want: known.Want{Fails: true, Prints: []string{"ACCEPTED BUG  release deletes", "New:    The baseline accepts this only in"}},
+		Want: known.Want{
+			Fails:  true,
+			Prints: []string{"ACCEPTED BUG  release deletes", "New:    The baseline accepts this only in"},
+		},
 	},
 	{
 		Name: "FailOn raises the threshold",
