@@ -90,11 +90,7 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 			continue
 		}
 		if m == calm && run.Error != "" && (h != nil || run.Failure == verdict.FailureNotBuilt) { // all other runs would fail too
-			err := fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
-			if run.Refusal != "" {
-				err = calmRefusal{err, run.Refusal}
-			}
-			return nil, err
+			return nil, x.calmFailure(run)
 		}
 		x.take(p, run)
 		if _, isRefused := x.findings.refusals[p.configuration]; isRefused {
@@ -139,6 +135,15 @@ func (x *searcher) survey(ctx context.Context) ([]plan, error) {
 		}
 	}
 	return x.runnable(all), nil
+}
+
+// calmFailure returns the error of a search whose run without faults has failed.
+func (x *searcher) calmFailure(run reports.Run) error {
+	err := fmt.Errorf("%s cannot be explored, because its run without faults failed: %s", x.Lock, run.Error)
+	if run.Refusal != "" {
+		return calmRefusal{err, run.Refusal}
+	}
+	return err
 }
 
 // runnable returns the plans whose faults the lock's store has.
