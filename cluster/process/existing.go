@@ -94,6 +94,7 @@ func Redacted(address string) string { return secret.Hide(address) }
 
 // Options returns the options for connecting to the server at addr, which may be a proxy's address.
 func (e Existing) Options(addr string) *redis.Options {
+	secret.Remember(e.Password) // a lock may repeat it in an error
 	o := &redis.Options{Addr: addr, Username: e.Username, Password: e.Password, DB: e.DB}
 	if e.TLS {
 		host, _, _ := net.SplitHostPort(e.Addr) // ParseServers has checked it

@@ -3,6 +3,8 @@ package process
 import (
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 )
 
 func TestParseServers(t *testing.T) {
@@ -32,6 +34,16 @@ func TestParseServers(t *testing.T) {
 	} {
 		if _, err := ParseServers(address); err == nil || !strings.Contains(err.Error(), why) || strings.Contains(err.Error(), "cr3t") {
 			t.Errorf("%s: %v", address, err)
+		}
+	}
+}
+
+// A lock can read the password in its options, and repeat it in an error or a panic without a label.
+func TestAPasswordInOptionsIsRedacted(t *testing.T) {
+	for password, want := range map[string]string{"zq81hunter": "cannot use PASSWORD", "redis": "cannot use redis"} {
+		options := Existing{Password: password}.Options("h:1")
+		if got := secret.Redact("cannot use " + options.Password); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -175,9 +175,9 @@ func findFiltered(text string, passes func(filter) bool) (found []Span) {
 
 // Redact replaces everything in text that looks like a secret with [Word]: credentials in
 // URLs, values of settings and flags such as password, the arguments of AUTH, and tokens in
-// well-known formats. It is for text from code under test, and errs on the side of hiding
-// too much.
-func Redact(text string) string { return Redactor{}.Redact(text) }
+// well-known formats, and what was passed to [Remember]. It is for text from code under test, and
+// errs on the side of hiding too much.
+func Redact(text string) string { return rememberedSecrets().Redact(text) }
 
 // Redactor also hides secrets that are known by value, wherever they appear. The exceptions are
 // common words such as "test", and text that is only spelled like a secret, such as a file's name.
