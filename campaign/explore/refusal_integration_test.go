@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/probe"
 )
 
 var errUnfit = errors.New("unfit")
@@ -63,6 +64,42 @@ func TestALockMayRefuseAConfiguration(t *testing.T) {
 			})
 			if isListed != hasPassed {
 				t.Errorf("%q is listed: %v; %q", c.refused, isListed, omitted)
+			}
+		})
+	}
+}
+
+func TestOnlyAnErrorOfTheConstructorIsARefusal(t *testing.T) {
+	for name, c := range map[string]struct {
+		fail func() error
+		// reason is what the search must list. Without it, the search must not pass.
+		reason string
+	}{
+		"an empty error":         {func() error { return errors.New("") }, "(no reason given)"},
+		"an empty line at first": {func() error { return errors.New("\nunfit\r\nreally") }, "(unfit)"},
+		"a panic":                {func() error { panic("index out of range") }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			lock := specOf(t, "redlock+parallel")
+			build := lock.New
+			lock.New = probe.Guard(func(env impl.Env) (impl.Lock, error) {
+				if len(env.Nodes) == 4 {
+					return nil, c.fail()
+				}
+				return build(env)
+			})
+			e := Exploration{Kit: runs.Of(lock), Lock: lock.Name, Seed: 1, Params: true}
+			e.keep = func(p plan) bool { return p.configuration == "4 nodes" }
+			f, err := e.Run(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if hasPassed := len(f.Failures) == 0; hasPassed != (c.reason != "") {
+				t.Fatalf("passed: %v; %+v", hasPassed, f.Failures)
+			}
+			omitted := strings.Join(e.Cases(f, nil)[0].Omitted, "\n")
+			if isListed := strings.Contains(omitted, "refuses 4 nodes "+c.reason); isListed != (c.reason != "") {
+				t.Errorf("%q is listed: %v; %q", c.reason, isListed, omitted)
 			}
 		})
 	}

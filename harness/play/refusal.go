@@ -1,7 +1,9 @@
 package play
 
 import (
+	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
@@ -16,9 +18,20 @@ func (r Refusal) Error() string { return r.Err.Error() }
 // Unwrap returns Err.
 func (r Refusal) Unwrap() error { return r.Err }
 
-// asRefusal marks an error of building a lock if it is the lock's own.
+// reason returns the text for [Result.Refusal], which must not be empty.
+func (r Refusal) reason() string {
+	text := strings.ReplaceAll(errorText(r), "\r\n", "\n")
+	return cmp.Or(strings.TrimSpace(text), "no reason given")
+}
+
+// ErrConstructorPanics marks the error that stands for a panic of a lock's constructor. That is no [Refusal], because
+// nothing shows that it was intended.
+var ErrConstructorPanics = errors.New("panic")
+
+// asRefusal marks an error of building a lock if the lock has returned it.
 func asRefusal(lock impl.Spec, err error) error {
-	if lock.File != "" && !errors.Is(err, impl.ErrNotOpened) {
+	hasAdapterFailed := lock.File != "" && !errors.Is(err, impl.ErrNotOpened)
+	if hasAdapterFailed || errors.Is(err, ErrConstructorPanics) {
 		return err
 	}
 	return Refusal{err}

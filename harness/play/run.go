@@ -93,7 +93,7 @@ func Play(ctx context.Context, c Config) *Result {
 		r = &Result{Skipped: r.Err.Error(), Leaks: r.Leaks}
 	}
 	if refusal, ok := errors.AsType[Refusal](r.Err); ok {
-		r.Refusal = errorText(refusal)
+		r.Refusal = refusal.reason()
 	}
 	r.Wall = time.Since(began)
 	r.declareVoid()

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-io/holdfast/campaign/verdict"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/pipeline/engine"
@@ -232,7 +233,7 @@ func Guard(build impl.New) impl.New {
 			defer close(done)
 			defer func() {
 				if p := recover(); p != nil {
-					err = fmt.Errorf("panic: %v\n\n%s", p, debug.Stack())
+					err = fmt.Errorf("%w: %v\n\n%s", play.ErrConstructorPanics, p, debug.Stack())
 				}
 			}()
 			lock, err = build(env)
