@@ -39,7 +39,9 @@ func (t *Trace) indexCounters() (index counterIndex) {
 			// A refused command has read nothing. While a cluster is down, the trace repeats the value from before.
 			continue
 		}
-		fellBack := value < before.value && (s.Cmd == history.Lostkeys || t.wasReset(s.Node, before.at, e.T))
+		// A promoted node shows what it has kept, also if the cluster has elected it without a fault of its own.
+		isServersReport := s.Cmd == history.Lostkeys || s.Cmd == history.Promoted
+		fellBack := value < before.value && (isServersReport || t.wasReset(s.Node, before.at, e.T))
 		isDrawn := s.Client != "" && value > before.value
 		if fellBack || t.OneCounts() && isDrawn && t.drawnElsewhere(highest, p, value) {
 			index.resets = append(index.resets, i)

@@ -46,3 +46,17 @@ func TestCounterThatFallsBack(t *testing.T) {
 		}
 	}
 }
+
+// n1 has drawn 12, has followed another primary that never got it, and is elected again.
+func TestCounterOfANodeThatIsPromotedAgain(t *testing.T) {
+	for value, wantsResets := range map[string]int{"11": 1, "12": 0} {
+		promoted := history.Server{Node: "n1", Cmd: history.Promoted, Key: "fence", Value: value, PTTL: -1}
+		h := &history.History{
+			Header: history.Header{World: "sim", Topology: "cluster", TTL: 10 * time.Second, Traced: true},
+			Events: []history.Event{counted(1, "n1", "12", "12"), {T: 9e9, Server: &promoted}},
+		}
+		if got := New(facts.Gather(h)).counters.resets; len(got) != wantsResets {
+			t.Errorf("with %s: the server is blamed at the events %v, want %d of them", value, got, wantsResets)
+		}
+	}
+}
