@@ -23,8 +23,10 @@ func Cluster(d *impl.Discovery, o *redis.Options, newNode func(*redis.Options) *
 	}
 	copyOptions(options, o, "Dialer", "MaxRetries")
 	gate, hook, resends := newTableGate(), &noResend{}, o.MaxRetries >= 0
+	router := newSlotMapRouter()
 	options.NewClient = func(o *redis.Options) *redis.Client {
 		node := newNode(o)
+		router.add(node)
 		node.AddHook(tableWatcher{gate})
 		if !resends {
 			node.AddHook(hook)
