@@ -175,15 +175,15 @@ func (c *continuityChecker) revived(a *facts.Acquisition, x facts.Extension) int
 // falseConfirmation describes a confirmation that spans a lapse.
 func (f evidence) falseConfirmation(a *facts.Acquisition, x confirmed, l facts.Lapse) Found {
 	ops := []int{a.DoneIndex, l.Index, x.index}
-	kind, between := Gap, "nobody's"
+	kind, between, since := Gap, "nobody's", l.From
 	if s := f.takeover(a, l.Index, x.index); s != nil {
-		kind, between = OwnerBetween, facts.OwnerOf(s.Owner)+"'s"
+		kind, between, since = OwnerBetween, facts.OwnerOf(s.Owner)+"'s", s.T
 		ops = []int{a.DoneIndex, l.Index, s.Index, x.index}
 	}
 	return Found{Kind: kind, Ops: ops, Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: l.Index, RoleAnswer: x.index},
 		suspects: f.Active(a.Done, x.t),
 		Summary: fmt.Sprintf("%s %s at %s, but %s, granted at %s, had been %s since %s: its hold was not continuous.",
-			a.Client, x.what, f.At(x.t), f.TheLock(a.Lock), f.At(a.Done), between, f.At(l.From))}
+			a.Client, x.what, f.At(x.t), f.TheLock(a.Lock), f.At(a.Done), between, f.At(since))}
 }
 
 // takeover returns the command with which another client took an acquisition's lock between two

@@ -106,7 +106,7 @@ func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) 
 	case l.Cause == facts.LapseNever && len(a.Guaranteed) == 0:
 		promise = "and had not granted it before"
 	case l.Cause == facts.LapseNever:
-		promise = fmt.Sprintf("and its lease was to last until %s", f.At(lastGuarantee(a)))
+		promise = fmt.Sprintf("and its lease was to last until %s", f.At(max(a.LeaseEnd, lastGuarantee(a))))
 	}
 	ops := []int{a.DoneIndex}
 	if l.Index != a.DoneIndex {
