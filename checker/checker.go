@@ -122,6 +122,8 @@ type Shown struct {
 	Check string `json:"check"`
 	Kind  string `json:"kind"`
 	Seen  string `json:"seen"`
+	// Unrelated is set if the suspected violation has no part in what callers saw, which is a bug of its own.
+	Unrelated bool `json:"unrelated,omitempty"`
 	// Scenario reproduces it, with the seed and the TTL of the run; empty where the run
 	// itself shows it.
 	Scenario string `json:"scenario,omitempty"`

@@ -45,6 +45,8 @@ type confirmer struct {
 	outcomes map[*checker.Shown]checker.Step
 	// blockers has the [blockers] of each experiment that has shown a blocked lock.
 	blockers map[*checker.Shown][]*facts.Touch
+	// behind has the [suspicionsBehind] the harm of each other experiment that [confirmer.newHarm] has judged.
+	behind map[*checker.Shown][]string
 	// replayed counts the events of the experiments so far.
 	replayed int
 	// firstSilentRelease caches when a release first returned without a loss notice.
@@ -61,7 +63,7 @@ func newConfirmer(
 		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: trace, ttl: h.Header.TTL, harm: indexHarm(trace, h),
 		benign:     strings.Split(j.Habits, "\n"),
 		shownByKey: map[string]*checker.Shown{}, outcomes: map[*checker.Shown]checker.Step{},
-		blockers: map[*checker.Shown][]*facts.Touch{},
+		blockers: map[*checker.Shown][]*facts.Touch{}, behind: map[*checker.Shown][]string{},
 	}
 	b.firstSilentRelease = sync.OnceValue(b.findSilentRelease)
 	return b
@@ -82,13 +84,14 @@ type experiment struct {
 }
 
 // try runs the experiments for a suspicion until one confirms it. isTested is false if a long run could not
-// afford them all.
+// afford them all. Harm in which the suspicion has no part is still a bug, and is returned if there is no other.
 func (b *confirmer) try(check string, v checker.Found) (shown *checker.Shown, isTested bool) {
 	s := b.suspect(check, v)
+	var unrelated *checker.Shown
 	for _, x := range s.experiments() {
 		shown, done := b.shownByKey[x.key]
 		if !done && !b.affords(v) {
-			return nil, false
+			return unrelated, false
 		}
 		if !done && b.ctx.Err() == nil && (len(b.shownByKey) < maxExperiments || b.isLong()) {
 			shown = b.runExperiment(x)
@@ -97,13 +100,17 @@ func (b *confirmer) try(check string, v checker.Found) (shown *checker.Shown, is
 		if shown == nil {
 			continue
 		}
+		if behind, isJudged := b.behind[shown]; isJudged && !slices.Contains(behind, checks.Name(check, v.Kind)) {
+			unrelated = cmp.Or(unrelated, b.asUnrelated(shown))
+			continue
+		}
 		// A blocked lock confirms only a suspicion that predicts one, and whose key was in the way. The experiment
 		// itself can cause it, by delaying an acquire whose grant then reaches nobody.
 		if shown.Check != checks.Liveness || checks.Predicts(v.Kind, shown.Check) && s.isAmong(b.blockers[shown]) {
 			return shown, true
 		}
 	}
-	return nil, true
+	return unrelated, true
 }
 
 // isLong reports whether the run has so many faults that its experiments are limited by their events.
@@ -203,6 +210,8 @@ func (b *confirmer) newHarm(h *history.History, x experiment) *checker.Shown {
 			b.outcomes[shown] = outcomeOf(h, v)
 			if v.check == checks.Liveness {
 				b.blockers[shown] = blockers(trace().Facts, waitOf(trace(), v))
+			} else {
+				b.behind[shown] = suspicionsBehind(h, v)
 			}
 			return shown
 		}

@@ -9,6 +9,7 @@
 package demonstrate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -114,14 +115,15 @@ func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 	}
 	for _, v := range suspicions {
 		key := cause(v)
-		if shown[key] == nil && tried[key] < maxOccurrences && !slices.Contains(b.benign, habit(v)) {
-			var isTested bool
-			shown[key], isTested = b.try(r.Name, v)
+		isOpen := func() bool { return shown[key] == nil || shown[key].Unrelated }
+		if isOpen() && tried[key] < maxOccurrences && !slices.Contains(b.benign, habit(v)) {
+			found, isTested := b.try(r.Name, v)
+			shown[key] = cmp.Or(found, shown[key])
 			untested[key] = !isTested && (tried[key] == 0 || untested[key])
 			tried[key]++
 		}
-		if shown[key] == nil && !b.isLong() { // experiments ignore harm that the original run already shows
-			shown[key] = b.confirmedInRun(r.Name, v)
+		if isOpen() && !b.isLong() { // experiments ignore harm that the original run already shows
+			shown[key] = cmp.Or(b.confirmedInRun(r.Name, v), shown[key])
 		}
 	}
 	r = judge.Confirm(r, func(v checker.Found) *checker.Shown { return shown[cause(v)] })

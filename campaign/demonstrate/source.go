@@ -41,6 +41,10 @@ func (s *schedule) source(o *origins) *checker.Source {
 	if t := s.touch(s.culprit); t != nil { // the key has expired, or was lost
 		earlier, _ := facts.Split(s.Keys.ByPlace[t.Place], t.Index)
 		for _, set := range slices.Backward(earlier) {
+			isExtend := o.during[set.Index] == history.Extend && set.Client == t.Maker && !facts.IsError(set.Reply)
+			if isExtend && s.Kind == checker.ExpiredEarly {
+				return o.ofCommand(history.Extend+" at", set.Index) // it has left the expiry as it was
+			}
 			if set.Wrote() {
 				return o.ofCommand(keySetAt, set.Index)
 			}

@@ -13,11 +13,14 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/holdfast-io/holdfast/campaign/runs"
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // flawed is a lock with a count of holds beside its key. Each field adds a bug.
@@ -27,6 +30,8 @@ type flawed struct {
 	token  func() string
 	// overstates reports twice the TTL, keeps never releases, and steals releases any holder's key.
 	overstates, keeps, steals bool
+	// onlyLooks has an extend that leaves the expiry as it is.
+	onlyLooks bool
 }
 
 func (l flawed) spec() impl.Spec {
@@ -52,6 +57,8 @@ func (l *flawed) Acquire(ctx context.Context) (impl.Lease, error) {
 		return nil, err
 	case n == 0:
 		return nil, impl.ErrNotObtained
+	case l.onlyLooks:
+		return looking{&flawedLease{l, id}}, nil
 	case l.overstates:
 		return overstated{&flawedLease{l, id}, until}, nil
 	}
@@ -74,6 +81,12 @@ func (h *flawedLease) Release(ctx context.Context) error {
 	default:
 		return l.client.Eval(ctx, dropIfMine, []string{l.env.Name}, h.id).Err()
 	}
+}
+
+type looking struct{ *flawedLease }
+
+func (h looking) Extend(ctx context.Context) error {
+	return h.lock.client.Get(ctx, h.lock.env.Name).Err()
 }
 
 type overstated struct {
@@ -117,6 +130,17 @@ func TestSource(t *testing.T) {
 		if got := sourceOf(t, settled(t, c.scenario, c.lock.spec()), c.kind); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
 		}
+	}
+}
+
+func TestAnExtendWithoutEffectIsTheSourceOfAnEarlyExpiry(t *testing.T) {
+	s := load(t, "calm")
+	s.Expect, s.Workload.Hold, s.Workload.Extend = nil, nemesis.TTLs(1.5), nemesis.TTLs(0.3)
+	lock := flawed{onlyLooks: true}.spec()
+	lock.Name = "mine"
+	run, _ := runs.Kit{Settle: Settle}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+	if got := sourceOf(t, run, checker.ExpiredEarly); !strings.HasPrefix(got, "extend at | return h.lock.client.Get(") {
+		t.Errorf("the source is %s", got)
 	}
 }
 

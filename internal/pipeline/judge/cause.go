@@ -115,7 +115,7 @@ func Causes(r Run) []Cause {
 
 func newCause(p part) Cause {
 	c := Cause{Check: p.Name, Kind: KindOf(p.Result), Found: Representative(p.Result), result: p.Result}
-	if s := c.Found.Shown; s != nil && !checks.Predicts(c.Kind, s.Check) {
+	if s := c.Found.Shown; s != nil && (s.Unrelated || !checks.Predicts(c.Kind, s.Check)) {
 		// The confirmation run found a different defect than the one it was designed for.
 		c.Check, c.Kind = s.Check, s.Kind
 		c.Found = checker.Found{Kind: s.Kind, Summary: s.Seen, Shown: s, Fault: c.Found.Fault, Earlier: c.Found.Earlier}
