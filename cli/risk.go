@@ -174,8 +174,11 @@ func (f *riskFlags) deploy(cmd *cobra.Command, io streams, q *model.Question) er
 		return err
 	}
 	q.Topology, q.Server = cluster.Topology(f.topology), f.server
-	if lock, err := io.deps.kit.Lock(q.Lock); err == nil && lock.Quorum && q.Topology != "" { // the study reports the error
+	switch lock, _ := io.deps.kit.Lock(q.Lock); { // the study reports the error
+	case lock.Quorum && q.Topology != "":
 		return usage("holdfast risk --help", "%s needs a quorum of independent nodes: omit --topology", q.Lock)
+	case lock.Store != "" && (q.Topology != "" || q.Server != ""):
+		return usage("holdfast risk --help", "%s runs on %s: omit --topology and --server", q.Lock, lock.Store)
 	}
 	if q.Topology != cluster.Sentinel && q.Topology != cluster.RedisCluster {
 		return nil

@@ -80,6 +80,9 @@ type Header struct {
 	Subscribed bool `json:"subscribed,omitempty"`
 	// Untraced lists the first ten other keys that clients used.
 	Untraced []string `json:"untraced,omitempty"`
+	// Requests has, for each client, the times at which it sent something to the servers of a store that has no
+	// trace. Only the runs of a search within bounds have them, and those are not stored.
+	Requests map[string][]int64 `json:"requests,omitempty"`
 	// Unsimulated lists the requests that the simulated servers do not support, such as "CLIENT
 	// PAUSE". With a real server, the run might have gone differently.
 	Unsimulated []string `json:"unsimulated,omitempty"`

@@ -11,7 +11,8 @@ import (
 // the others, at every kind of step.
 var priorityFaults = []string{
 	cutAfter, cutBefore, wakeupMissed, clientPause, "client crash", "cut off from a minority",
-	"node stall", "error replies", deletedKeys, "clock jump forward", "clock jump back",
+	nodeStall, "error replies", deletedKeys, "clock jump forward", "clock jump back",
+	connectionReset, cutOffFromAll, leaderStall, leaderRestart,
 }
 
 // sureRuns is how many of the highest-priority runs execute whatever they cost. Their average cost

@@ -155,8 +155,9 @@ func (p plan) describeDrawn() {
 
 // faults draws one to three faults that can be injected together, in the order of their points.
 func (d drawer) faults(points []point) []fault {
+	steps := []string{granted, history.Worked, waiting}
 	points = slices.DeleteFunc(slices.Clone(points), func(p point) bool {
-		return !p.fires || p.cmd == "" && !p.invoke && p.struck != granted && p.struck != history.Worked
+		return !p.fires || p.cmd == "" && !p.invoke && !slices.Contains(steps, p.struck)
 	})
 	var faults []fault
 	for range 1 + d.rng.IntN(maxDrawnFaults) {

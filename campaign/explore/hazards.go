@@ -21,13 +21,14 @@ func (x *searcher) hazardPlans() (plans []plan) {
 			plans = append(plans, x.directedPlan(name, arrange))
 		}
 	}
-	isPlain := lock.Kind == impl.KindMutex && x.findings.Topology == cluster.Single
+	hasOneVoter := x.findings.Topology == cluster.Single || x.findings.Topology.Store()
+	isPlain := lock.Kind == impl.KindMutex && hasOneVoter
 	renews := slices.Contains(lock.Abilities, impl.AbilityRenews)
 	add(isPlain, "a release that is sent twice", releaseSentTwice)
 	add(isPlain && !lock.OneCall && !renews, "a thread that outlives its lease", threadOutlivesLease)
 	add(!renews, "a short deadline behind a whole lease", x.shortDeadline)
 	add(isPlain && lock.Promises.Reentrant == "yes" && !renews, "a re-entry late in the lease", lateReentry)
-	add(x.findings.Topology == cluster.Single || lock.Quorum, "clocks that are behind the server's", x.slowClocks)
+	add(hasOneVoter || lock.Quorum, "clocks that are behind the server's", x.slowClocks)
 	if ttl := oddTTLs[1]; x.allowsTTL(ttl) {
 		p := x.directedPlan(ttlConfiguration(ttl), x.contendedLease)
 		p.setTTL(ttl, x.TTL)

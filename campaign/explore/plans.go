@@ -137,19 +137,19 @@ func faultsAt(p point, voters int) []fault {
 			out = append(out, jumpsAt(p, max(voters, 1))...)
 			out = append(out, lossesAt(p, voters)...)
 		}
-		return out
+		return append(out, storeFaultsAt(p)...)
 	}
 	node := []string{p.node}
 	// Only the reply is lost. The connection stays open, so the client waits until it times out.
-	at(fault{kind: "lost reply", late: true},
+	at(fault{kind: lostReply, late: true},
 		nemesis.Cut{From: []string{p.client}, To: node, Direction: nemesis.Replies, Mode: cluster.Drop}, silence)
 	for _, length := range stalls {
-		at(fault{kind: "node stall", size: length, late: true}, nemesis.Stall{Node: node}, length)
+		at(fault{kind: nodeStall, size: length, late: true}, nemesis.Stall{Node: node}, length)
 		if others := others(p.node, voters); len(others) > 0 {
 			at(fault{kind: "stall of the other nodes", size: length, late: true}, nemesis.Stall{Node: others}, length)
 		}
 	}
-	at(fault{kind: "node restart with its data"}, nemesis.Kill{Node: node, Data: cluster.Keep}, downtime)
+	at(fault{kind: nodeRestart}, nemesis.Kill{Node: node, Data: cluster.Keep}, downtime)
 	at(fault{kind: "node restart without data", loses: true}, nemesis.Kill{Node: node, Data: cluster.Lose}, dataLossDowntime)
 	for _, reply := range errorReplies {
 		word, _, _ := strings.Cut(reply, " ")
@@ -240,6 +240,14 @@ const (
 	cutAfter    = "connection cut after"
 	slowReply   = "slow reply"
 	slowRequest = "slow request"
+	lostReply   = "lost reply"
+	nodeStall   = "node stall"
+	nodeRestart = "node restart with its data"
+
+	connectionReset = "connection reset"
+	cutOffFromAll   = "cut off from all nodes"
+	leaderStall     = "leader stall"
+	leaderRestart   = "leader restart"
 )
 
 // plan is one run of a fault search.

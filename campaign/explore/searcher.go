@@ -172,6 +172,9 @@ func (x *searcher) specialPlans(ctx context.Context, base *scenarios.Scenario, h
 	if t := x.findings.Topology; t.Replicates() || t == cluster.RedisCluster {
 		all = append(all, failovers(base, points, t, x.TTL)...)
 	}
+	if x.findings.Topology.Store() && (h.Header.Has(impl.AbilityRenews) || h.Header.Has(impl.AbilityLost)) {
+		all = append(all, sessionFaults(base, h)...)
+	}
 	return all, nil
 }
 

@@ -24,7 +24,7 @@ func (x *searcher) waiterPlans() []plan {
 
 // soonAfterAsking triggers when a client has had time to join a queue.
 func soonAfterAsking(client string) nemesis.Trigger {
-	return nemesis.Trigger{Op: history.Acquire, Type: history.Invoke, Client: client, Nth: 1, After: nemesis.TTLs(0.05)}
+	return nemesis.Trigger{Op: history.Acquire, Type: history.Invoke, Client: client, Nth: 1, After: nemesis.TTLs(joinTime)}
 }
 
 // behindDeadWaiters crashes three waiters during the first hold, as a deployment does. A queue that waits a TTL for

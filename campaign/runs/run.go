@@ -108,6 +108,7 @@ func (k Kit) runJob(ctx context.Context, s *scenarios.Scenario, lock impl.Spec, 
 	}
 	k.cost = new(int)
 	cfg.Callers = cfg.Callers || k.sites != nil && lock.File == ""
+	cfg.TimeRequests = j.Unchecked
 	res := k.Run(ctx, cfg)
 	if k.sites != nil {
 		*k.sites = numberSites(res.Callers)

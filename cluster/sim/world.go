@@ -62,6 +62,8 @@ type Config struct {
 	OnWrite func(client string, calls []uintptr)
 	// OnRequest is like OnWrite, and also gets the bytes, which it must not retain.
 	OnRequest func(client string, request []byte, calls []uintptr)
+	// OnSend, if set, is called whenever bytes leave a client for a node. It must not call the world.
+	OnSend func(client string)
 	// Resource opens a session of the protected resource for a client: a
 	// function from request line to reply line.
 	Resource func(client string) func(line []byte) []byte

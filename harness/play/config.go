@@ -46,6 +46,8 @@ type Config struct {
 	StopEarly func(*history.History) (why string)
 	// Callers enables [Result.Callers], in the simulator only. It does not change the history.
 	Callers bool
+	// TimeRequests enables [history.Header.Requests], in the simulator only.
+	TimeRequests bool
 
 	// random is [history.Header.Random]; see [Config.WithRandomFaults].
 	random string

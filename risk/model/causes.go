@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // cause is one kind of failure.
@@ -80,12 +81,16 @@ func (c *cause) appliesTo(q Question, lock impl.Spec) bool {
 	if c == working {
 		return q.varied() || q.long(q.Use.Hold)
 	}
-	return (c.rate == nil || c.rate(&q.Causes).Yearly > 0) && !(c.replicated && lock.Quorum)
+	hasReplica := !lock.Quorum && lock.Store == ""
+	return (c.rate == nil || c.rate(&q.Causes).Yearly > 0) && (hasReplica || !c.replicated)
 }
 
 // nodesOf returns how many nodes a lock uses.
 func nodesOf(lock impl.Spec) int {
-	if lock.Quorum {
+	switch {
+	case lock.Store != "":
+		return new(scenarios.Scenario).NodesOf(cluster.Topology(lock.Store))
+	case lock.Quorum:
 		return voters
 	}
 	return 1
@@ -101,6 +106,8 @@ func (p *part) elects() bool {
 
 func (p *part) topology() cluster.Topology {
 	switch {
+	case p.lock.Store != "":
+		return cluster.Topology(p.lock.Store)
 	case p.lock.Quorum:
 		return cluster.Independent
 	case p.question.Topology != "":

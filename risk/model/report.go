@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/pauses"
@@ -81,7 +82,8 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	for _, c := range changes {
 		others = append(others, c.question)
 	}
-	ttls := ttlsAround(q.TTL)
+	lock, _ := s.Lock(q.Lock) // it has already been run
+	ttls := ttlsAround(q.TTL, lock)
 	for _, ttl := range ttls {
 		x := q
 		x.TTL = ttl
@@ -168,10 +170,17 @@ func (s *Study) changes(q Question) []change {
 }
 
 // ttlsAround returns the other TTLs to evaluate.
-func ttlsAround(ttl time.Duration) []time.Duration {
+func ttlsAround(ttl time.Duration, lock impl.Spec) []time.Duration {
 	var out []time.Duration
+	least, most, unit := LeastTTL, MostTTL, time.Nanosecond
+	switch cluster.Topology(lock.Store) {
+	case cluster.Etcd:
+		least, unit = 2*time.Second, time.Second
+	case cluster.ZooKeeper:
+		least, most = 400*time.Millisecond, 40*time.Second
+	}
 	for _, x := range []float64{0.125, 0.25, 0.5, 2, 4, 8} {
-		if t := time.Duration(x * float64(ttl)); t >= LeastTTL && t <= MostTTL {
+		if t := time.Duration(x * float64(ttl)).Truncate(unit); t >= least && t <= most {
 			out = append(out, t)
 		}
 	}

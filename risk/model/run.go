@@ -154,6 +154,10 @@ func (t *trial) scenario() *scenarios.Scenario {
 			node = "primary"
 		}
 		f, lasts := p.cause.fault(node, r)
+		if kill, ok := f.(nemesis.Kill); ok && p.lock.Store != "" { // a grant is on disk before it is acknowledged
+			kill.Data = cluster.Keep
+			f = kill
+		}
 		if p.cause != pausing { // the hold and its lease have ended by then
 			lasts = min(lasts, hold+q.TTL)
 		}

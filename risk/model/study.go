@@ -69,8 +69,8 @@ func (s *Study) plan(questions []Question) ([]*Answer, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := checkSupported(lock); err != nil {
-			return nil, err
+		if lock.Kind == impl.KindSemaphore {
+			return nil, fmt.Errorf("%s allows several holders at once; risk needs a mutex", lock.Name)
 		}
 		q.Resource, q.holds = cmp.Or(q.Resource, scenarios.Plain), cmp.Or(q.holds, s.holds())
 		a := &Answer{Lock: lock.Name, TTL: q.TTL, Resource: q.Resource, question: q}
@@ -137,15 +137,4 @@ func (s *Study) holds() int {
 		return s.Holds
 	}
 	return DefaultHolds
-}
-
-// checkSupported rejects semaphores, and locks whose store the simulator lacks.
-func checkSupported(lock impl.Spec) error {
-	switch {
-	case lock.Kind == impl.KindSemaphore:
-		return fmt.Errorf("%s allows several holders at once; risk needs a mutex", lock.Name)
-	case lock.Store != "":
-		return fmt.Errorf("%s is stored in %s, which the simulator does not support; risk needs a Redis lock", lock.Name, lock.Store)
-	}
-	return nil
 }

@@ -114,7 +114,7 @@ func Omitted(lock impl.Spec) []string {
 			all = append(all, text)
 		}
 	}
-	add(lock.Store != "", "deleted keys and error replies: only Redis has those faults")
+	add(lock.Store != "", "deleted keys, error replies and faults at single commands: only Redis has those faults")
 	add(!lock.Quorum && lock.Topology == "" && lock.Store == "", "failover with Sentinel or Redis Cluster: name the topology (--topology, Config.Topology)")
 	add(lock.OneCall, "threads that share one lock object: not declared (threads)")
 	add(!lock.OneCall && lock.Quorum, "threads that share one lock object: no such scenario for a quorum")

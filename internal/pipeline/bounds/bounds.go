@@ -10,6 +10,7 @@
 //	scenario.go   the scenario of one run; faults.go has the steps of each fault
 //	resolve.go    the sizes and moments of a plan within given bounds
 //	observe.go    one run; timeline.go reads the hold from its history
+//	stores.go     what differs for etcd, ZooKeeper and PostgreSQL
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
 //	witness.go    the scenario that shows a harm, and its description

@@ -15,7 +15,7 @@ func (t *timeline) hasPoint(at placement) bool {
 	case atVote:
 		return t.vote != nil
 	case beforeRenewal, atRenewal, afterRenewal:
-		return len(t.renewals) > 0
+		return at.index < len(t.renewals)
 	case atCleanup:
 		return at.index < len(t.earlier)
 	}
@@ -26,7 +26,7 @@ func (t *timeline) hasPoint(at placement) bool {
 func (s script) trigger(at placement) nemesis.Trigger {
 	calm := s.calm
 	after := func(t nemesis.Trigger, d time.Duration) nemesis.Trigger {
-		t.After = span(max(d, 0))
+		t.After = span(t.After.Fixed + max(d, 0))
 		return t
 	}
 	switch at.point {
@@ -36,15 +36,15 @@ func (s script) trigger(at placement) nemesis.Trigger {
 		precedesGrant := calm.vote != nil && calm.granted-calm.vote.at > sameMoment
 		// A late reply still arrives: if only the process has died, its machine retransmits it.
 		isReplyLate := slices.ContainsFunc(s.faults, func(f sizedFault) bool { return f.point == atVote })
-		if (precedesGrant || isReplyLate) && !s.portable {
+		if (precedesGrant || isReplyLate) && !s.portable && !calm.isUntraced {
 			return after(calm.vote.trigger, time.Millisecond)
 		}
 	case beforeRenewal:
-		return after(calm.atGrant, calm.renewals[0].at-calm.granted-sameMoment)
+		return after(calm.atGrant, calm.renewals[at.index].at-calm.granted-sameMoment)
 	case atRenewal:
-		return calm.renewals[0].trigger
+		return calm.renewals[at.index].trigger
 	case afterRenewal:
-		if s.portable {
+		if s.portable || calm.isUntraced {
 			return after(calm.atGrant, calm.renewals[0].at-calm.granted+sameMoment)
 		}
 		return after(calm.renewals[0].trigger, time.Millisecond)
@@ -88,20 +88,29 @@ func (s script) stepsOf(f sizedFault) nemesis.Plan {
 
 // cutOff cuts the holder off from all nodes.
 func (s script) cutOff(f sizedFault) nemesis.Step {
-	step, nodes := nemesis.Step{When: s.trigger(f.placement), For: span(f.size)}, []string{"nodes"}
-	switch {
-	case f.cut == drops:
-		step.Fault = cut(holder, nodes, cluster.Drop)
-	case f.cut == resets:
-		step.Fault = cut(holder, nodes, cluster.Reset)
-	case f.point == beforeRenewal:
-		step.Fault = nemesis.Delay{From: []string{holder}, To: nodes, Direction: nemesis.Requests, By: step.For}
-		step.For = span(sameMoment)
+	step := nemesis.Step{When: s.trigger(f.placement), For: span(f.size)}
+	switch f.cut {
+	case drops:
+		step.Fault = cut(holder, allNodes, cluster.Drop)
+	case resets:
+		step.Fault = cut(holder, allNodes, cluster.Reset)
 	default:
-		step.Fault = nemesis.Delay{From: []string{holder}, To: nodes, Direction: nemesis.Replies, By: step.For}
-		step.For = span(time.Microsecond)
+		return s.holdBack(f)
 	}
 	return step
+}
+
+// holdBack delays the request that the holder is about to send, or the reply that it is waiting for.
+func (s script) holdBack(f sizedFault) nemesis.Step {
+	delay := nemesis.Delay{From: []string{holder}, To: allNodes, Direction: nemesis.Replies, By: span(f.size)}
+	window := time.Microsecond
+	if f.point == beforeRenewal {
+		delay.Direction, window = nemesis.Requests, sameMoment
+	}
+	if s.calm.isUntraced { // the trigger precedes the request's arrival, and a server may first ask the others
+		window += sameMoment
+	}
+	return nemesis.Step{When: s.trigger(f.placement), Fault: delay, For: span(window)}
 }
 
 // targets returns the nodes that step or crash. If two pivots must lose their votes, different faults
@@ -109,6 +118,10 @@ func (s script) cutOff(f sizedFault) nemesis.Step {
 func (s script) targets(f sizedFault) []string {
 	b, pivots := s.bounds, s.pivots()
 	switch {
+	case s.topology.Store() && f.fault == FaultClockStep:
+		return s.members(f.placement, b.ClockStep.Nodes)
+	case s.topology.Store():
+		return s.members(f.placement, b.Crash.Nodes)
 	case f.onReplicas:
 		return nodeNames(2, min(1+b.ClockStep.Nodes, s.nodes))
 	case f.fault == FaultClockStep && s.topology.Replicates():
@@ -127,10 +140,14 @@ func (s script) lateMessage(f sizedFault) nemesis.Step {
 	delay := nemesis.Delay{
 		From: []string{holder}, To: []string{cluster.Resource}, Direction: nemesis.Requests, By: span(f.size),
 	}
+	if f.point == atWrite {
+		return nemesis.Step{When: s.calm.atWrite, Fault: delay}
+	}
+	if s.calm.isUntraced {
+		return s.holdBack(f)
+	}
 	c, deed := s.calm.vote, cluster.DelayReply
 	switch f.point {
-	case atWrite:
-		return nemesis.Step{When: s.calm.atWrite, Fault: delay}
 	case beforeRenewal:
 		c, deed = &s.calm.renewals[0], cluster.DelayRequest
 	case atRenewal:

@@ -50,9 +50,12 @@ func (s *Search) AddLimits(ctx context.Context, r *Result, dimensions ...Dimensi
 // shrink if the bounds are unsafe, and how far it may grow if not.
 func (s *Search) Limit(ctx context.Context, b Bounds, harm Harm, d Dimension) Limit {
 	l := limitSearch{Search: s, harm: harm, dimension: d}
-	_, l.bounds = s.lock.deploy(b)
+	var deployed deployment
+	deployed, l.bounds = s.lock.deploy(b)
 	switch sc, calm, err := s.calm(ctx, b, freeLock); {
 	case err != nil: // the search reports it
+	case d == TTL && deployed.ttlUnit() > 0:
+		l.step = deployed.ttlUnit().Seconds()
 	case !calm.hasLease:
 		l.allowance = l.unit(precision)
 	case !sc.seesNearMisses(calm, harm):
@@ -74,6 +77,16 @@ type limitSearch struct {
 	dimension Dimension
 	// allowance is the distance that the limit keeps from the last harmless value.
 	allowance float64
+	// step is the unit of which every value must be a multiple, or 0.
+	step float64
+}
+
+// possible rounds a value up to one that the lock accepts.
+func (l limitSearch) possible(value float64) float64 {
+	if l.step == 0 {
+		return value
+	}
+	return math.Ceil(value/l.step) * l.step
 }
 
 // unit converts a time to the unit of the dimension. A rate takes effect over one TTL.
@@ -108,6 +121,7 @@ func (l limitSearch) findHarmAt(ctx context.Context, value float64) (*evidence, 
 func (l limitSearch) run(ctx context.Context) (LimitStatus, float64, error) {
 	yours := l.bounds.Get(l.dimension)
 	mildest, harshest := l.ends()
+	harshest = l.possible(harshest)
 	found, err := l.findHarmAt(ctx, yours)
 	if err != nil {
 		return "", 0, err
@@ -118,7 +132,7 @@ func (l limitSearch) run(ctx context.Context) (LimitStatus, float64, error) {
 	// The bound grows in steps, because a fault far beyond a timeout may do no harm.
 	harmless := yours
 	for _, share := range []float64{0.05, 0.25, 1} {
-		value := yours + (harshest-yours)*share
+		value := l.possible(yours + (harshest-yours)*share)
 		switch found, err := l.findHarmAt(ctx, value); {
 		case errors.Is(err, errNeverGranted): // the TTL is too short for the lock to be granted at all
 			return LimitNone, harmless, nil
@@ -166,8 +180,8 @@ func (l limitSearch) narrow(
 
 // bisect returns the value closest to a harmful one at which a plan does no harm.
 func (l limitSearch) bisect(ctx context.Context, p plan, harmful, harmless float64) (float64, error) {
-	for math.Abs(harmful-harmless) > l.unit(resolution) {
-		middle := (harmful + harmless) / 2
+	for math.Abs(harmful-harmless) > max(l.unit(resolution), l.step) {
+		middle := l.possible((harmful + harmless) / 2)
 		switch found, err := l.try(ctx, l.bounds.With(l.dimension, middle), p, l.harm); {
 		case err != nil:
 			return 0, err

@@ -87,6 +87,9 @@ func (l Lock) deploy(b Bounds) (deployment, Bounds) {
 	if d.topology == cluster.Independent { // its nodes have no replicas
 		b.Failover = Failover{}
 	}
+	if d.topology.Store() {
+		b = b.onStore()
+	}
 	if l.Spec.FixedTTL > 0 {
 		b.TTL = l.Spec.FixedTTL
 	}

@@ -42,8 +42,10 @@ const maxCleanups = 4
 type placement struct {
 	fault Fault
 	point point
-	// index selects one of the points of the kind atCleanup.
+	// index selects one of the renewals, or of the points of the kind atCleanup.
 	index int
+	// member, counted from 1, is the first member of an ensemble that crashes. Zero is its leader.
+	member int
 	// phase, counted from 1, is when an inWork fault strikes, or when the work before an atWrite fault ends.
 	phase int
 	// justInTime shortens the fault to the longest that the acquire survives. A longer one makes the
@@ -111,21 +113,30 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 			all = append(all, at)
 		}
 	}
+	atEachRenewal := func(placements ...placement) {
+		for i := range calm.aimedRenewals() {
+			for _, at := range placements {
+				at.index = i
+				add(true, at)
+			}
+		}
+	}
 	hasVote, renews := calm.vote != nil, len(calm.renewals) > 0
 	mayRenew := renews || !hasVote // a trace that lacks the vote would also lack a renewal
 	switch fault {
 	case FaultPause, FaultLateMessage:
 		add(true, placement{point: atWrite})
-		add(renews, placement{point: beforeRenewal}, placement{point: atRenewal})
+		atEachRenewal(placement{point: beforeRenewal}, placement{point: atRenewal})
 		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
 	case FaultClockStep:
 		add(true, placement{point: atGrant})
 		add(renews, placement{point: afterRenewal})
 		add(d.topology.Replicates(), placement{point: atGrant, onReplicas: true})
 	case FaultCutOff:
-		add(renews, placement{point: beforeRenewal, cut: drops}, placement{point: beforeRenewal, cut: resets})
-		add(renews, placement{point: beforeRenewal})
-		add(renews, placement{point: atRenewal}, placement{point: atRenewal, cut: drops})
+		atEachRenewal(
+			placement{point: beforeRenewal, cut: drops}, placement{point: beforeRenewal, cut: resets},
+			placement{point: beforeRenewal}, placement{point: atRenewal}, placement{point: atRenewal, cut: drops},
+		)
 		add(true, placement{point: atGrant, cut: resets})
 		add(hasVote, placement{point: atVote}, placement{point: atVote, justInTime: true})
 		add(hasVote, placement{point: atVote, cut: drops}, placement{point: atVote, cut: resets})
@@ -133,13 +144,16 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 	case FaultCrash:
 		add(true, placement{point: afterVote})
 		add(mayRenew, placement{point: afterVote, untilExpiry: true})
-		add(renews, placement{point: beforeRenewal})
+		add(renews && !d.isEnsemble(), placement{point: beforeRenewal})
+		for member := 1; member <= d.nodes && d.isEnsemble(); member++ { // any of them may have the holder's connection
+			add(renews, placement{point: beforeRenewal, member: member})
+		}
 	case FaultFailover:
 		add(true, placement{point: atGrant}, placement{point: afterVote}, placement{point: atGrant, justInTime: true})
 		add(mayRenew, placement{point: atGrant, untilExpiry: true})
 		add(renews, placement{point: afterRenewal})
 	}
-	for phase := 1; phase <= phases && !hasVote; phase++ {
+	for phase := 1; phase <= phases && calm.hidesRenewals(); phase++ {
 		add(fault == FaultPause || fault == FaultLateMessage, placement{point: atWrite, phase: phase})
 		add(fault == FaultCutOff, placement{point: inWork, phase: phase, cut: drops})
 	}

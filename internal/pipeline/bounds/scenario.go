@@ -26,6 +26,8 @@ const (
 	diskTime = 2 * time.Second
 )
 
+var allNodes = []string{"nodes"}
+
 // unavailable is the error of a node that withholds its vote without closing its connections.
 const unavailable = "ERR unavailable"
 
@@ -189,7 +191,7 @@ func (s script) atAcquire() nemesis.Trigger {
 func (s script) setupSteps() nemesis.Plan {
 	var steps nemesis.Plan
 	if rate := s.bounds.ClockRate; rate > 0 {
-		steps = append(steps, nemesis.Step{Fault: nemesis.Clock{Node: []string{"nodes"}, Rate: 1 + rate}})
+		steps = append(steps, nemesis.Step{Fault: nemesis.Clock{Node: allNodes, Rate: 1 + rate}})
 	}
 	if s.voters() <= s.quorum() {
 		return steps

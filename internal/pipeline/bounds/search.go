@@ -129,11 +129,16 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 	if b.AtOnce > 0 && b.AtOnce < len(b.faults()) {
 		r.NotTried = append(r.NotTried, "more faults at once")
 	}
+	if asked.ClockRate != b.ClockRate {
+		r.NotTried = append(r.NotTried, "the clock rate, which holdfast cannot set on these servers")
+	}
 	r.NotTried = append(r.NotTried, "two faults of one kind", "eviction", "steps of a client's clock")
 	if b.Failover.Lag > 0 {
 		r.NotTried = append(r.NotTried, "an old primary that keeps serving")
 	}
-	if asked.Failover != b.Failover {
+	if d, _ := s.lock.deploy(asked); d.topology.Store() {
+		r.Assumptions = append(r.Assumptions, d.storeAssumptions(asked)...)
+	} else if asked.Failover != b.Failover {
 		r.Assumptions = append(r.Assumptions, "the nodes of a quorum lock have no replicas, so none fails over")
 	}
 	if b.Failover.Lag > 0 && r.Topology == cluster.Sentinel {
@@ -153,7 +158,7 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 	if sc.isFenced {
 		r.Assumptions = append(r.Assumptions, "the resource checks fencing tokens on reads and writes")
 	}
-	if calm.vote == nil {
+	if calm.vote == nil || calm.isUntraced {
 		r.NotTried = append(r.NotTried, "faults at single commands, which the trace of this lock does not show")
 	}
 }

@@ -31,6 +31,9 @@ type timeline struct {
 	// vote is its last command on the last pivot before the grant. renewals are those during the hold.
 	vote     *command
 	renewals []command
+	// isUntraced reports whether those are only times of requests, of which requests fall into the hold's first TTL.
+	isUntraced bool
+	requests   int
 	// keptVote reports whether the grant rests on the first vote that the pivot gave, with its first expiry.
 	keptVote bool
 	// hasLease reports whether the pivot had a key at the grant that expires within about one TTL.
@@ -77,6 +80,9 @@ type timelineReader struct {
 	// call fires at its last call, which was at calledAt.
 	call     nemesis.Trigger
 	calledAt time.Duration
+	// acquire fires at its last call of acquire, which was at acquiredAt.
+	acquire    nemesis.Trigger
+	acquiredAt time.Duration
 	// sent has the holder's commands on n1 since its last grant.
 	sent []command
 	// keys has the PTTL of each key that exists, by node.
@@ -109,6 +115,9 @@ func readTimeline(h *history.History, d deployment) *timeline {
 			r.wrote = at
 		}
 	}
+	if d.topology.Store() {
+		r.readRequests(h.Header.Requests[holder], r.acquire, r.acquiredAt, r.ttl)
+	}
 	return &r.timeline
 }
 
@@ -126,6 +135,9 @@ func (r *timelineReader) readOp(at time.Duration, op *history.Op) {
 	if op.Type == history.Invoke {
 		r.call, r.calledAt = trigger, at
 		clear(r.commands)
+		if op.F == history.Acquire {
+			r.acquire, r.acquiredAt = trigger, at
+		}
 	}
 	switch {
 	case op.F == history.Acquire && op.Type == history.Invoke && (r.asked == 0 || r.released > 0):
@@ -273,9 +285,12 @@ func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
 	}
 	if isWriteLate && len(t.renewals) > 0 {
 		// A renewal leaves the client up to a few round trips before a node executes it.
-		ends = append(ends, t.renewals[0].at-sameMoment, t.endOfLongestGap()-sameMoment)
+		for _, renewal := range t.renewals[:t.aimedRenewals()] {
+			ends = append(ends, renewal.at-sameMoment)
+		}
+		ends = append(ends, t.endOfLongestGap()-sameMoment)
 	}
-	if isWriteLate && t.vote == nil { // its renewals are not visible, and resume when a fault ends
+	if isWriteLate && t.hidesRenewals() { // its renewals are not visible, and resume when a fault ends
 		for _, o := range t.openings {
 			ends = append(ends, o.at)
 		}

@@ -28,14 +28,12 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 	if !ok {
 		return nil, err
 	}
-	i := slices.IndexFunc(sc.faults, func(f sizedFault) bool { return f.phase > 0 })
-	if i < 0 {
+	i, slack, reason := sc.uncertainty()
+	if slack == 0 {
 		return s.tryAmountsOfWork(ctx, sc, p, harm)
 	}
-	// The worst moment may lie anywhere in the phase. A fault that is longer by the phase covers them all.
-	wide, phase := sc, sc.faults[i].phase
+	wide := sc
 	wide.faults = slices.Clone(sc.faults)
-	slack := min(sc.startOf(phase+1), sc.bounds.Work) - sc.startOf(phase)
 	wide.faults[i].size += slack
 	if found, err := s.tryAmountsOfWork(ctx, wide, p, harm); found == nil {
 		return nil, err
@@ -43,16 +41,35 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 	if found, err := s.tryAmountsOfWork(ctx, sc, p, harm); found != nil || err != nil {
 		return found, err
 	}
-	why := fmt.Sprintf(
-		"a %s that is %v longer does harm, and the trace of this lock does not show the worst moment for it",
-		sc.faults[i].fault, slack)
+	why := fmt.Sprintf("a %s that is %v longer does harm, and %s", sc.faults[i].fault, slack, reason)
 	return &evidence{plan: p, script: sc, nearMiss: why}, nil
+}
+
+// uncertainty returns a fault whose worst case the search cannot arrange, how much longer it must be to cover that
+// case, and why. The slack is 0 if there is no such fault.
+func (s script) uncertainty() (fault int, slack time.Duration, reason string) {
+	lag := s.expiryLag(s.bounds.TTL)
+	if i := slices.IndexFunc(s.faults, func(f sizedFault) bool { return f.phase > 0 }); i >= 0 {
+		phase := s.faults[i].phase
+		slack = min(s.startOf(phase+1), s.bounds.Work) - s.startOf(phase)
+		return i, slack + lag, "the trace of this lock does not show the worst moment for it"
+	}
+	for i, f := range slices.Backward(s.faults) {
+		delaysHolder := f.fault == FaultPause || f.fault == FaultCutOff || f.fault == FaultLateMessage
+		if delaysHolder && !f.justInTime {
+			return i, lag, "the servers may notice an expiry so much sooner than in these runs"
+		}
+	}
+	return 0, 0, ""
 }
 
 // tryAmountsOfWork is try for one script. Work is "up to" its bound, so less is tried too.
 func (s *Search) tryAmountsOfWork(ctx context.Context, sc script, p plan, harm Harm) (*evidence, error) {
 	// Less work can reveal a further edge: a holder that no longer gives up may now miss a renewal.
-	const maxAmounts = 5
+	maxAmounts := 5
+	if sc.topology.Store() {
+		maxAmounts += maxRequests - 1
+	}
 	var nearMiss *evidence
 	amounts := []time.Duration{sc.work}
 	for i := 0; i < min(len(amounts), maxAmounts); i++ {

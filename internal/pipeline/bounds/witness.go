@@ -92,19 +92,23 @@ func (s script) describe(f sizedFault) string {
 		atVote: "the reply to a vote", beforeRenewal: "a renewal", atRenewal: "the reply to a renewal",
 		atWrite: "the holder's write", atCleanup: "a request from before the hold",
 	}[f.point]
+	nodes := strings.ReplaceAll(strings.Join(s.targets(f), " and "), cluster.Primary, "the leader")
 	switch f.fault {
 	case FaultPause:
 		return fmt.Sprintf("the holder pauses for %s %s", size, where)
 	case FaultClockStep:
-		return fmt.Sprintf("the clock of %s steps by %s %s", strings.Join(s.targets(f), " and "), size, where)
+		return fmt.Sprintf("the clock of %s steps by %s %s", nodes, size, where)
 	case FaultCutOff:
 		if f.cut == holdsBack {
 			return fmt.Sprintf("the holder is cut off from the nodes for %s, which holds back %s", size, message)
 		}
 		return fmt.Sprintf("the holder is cut off from the nodes for %s %s", size, where)
 	case FaultCrash:
-		nodes := strings.Join(s.targets(f), " and ")
-		return fmt.Sprintf("a crash of %s %s, for %s (aof: %s)", nodes, where, size, s.bounds.Crash.AOF)
+		phrase := fmt.Sprintf("a crash of %s %s, for %s", nodes, where, size)
+		if !s.topology.Store() {
+			phrase += fmt.Sprintf(" (aof: %s)", s.bounds.Crash.AOF)
+		}
+		return phrase
 	case FaultFailover:
 		phrase := fmt.Sprintf("a failover %s, to a replica that lags by %s", where, size)
 		if down := s.downtime(f.placement, s.bounds.Failover.DownAtLeast); down > 0 {

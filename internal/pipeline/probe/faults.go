@@ -8,9 +8,15 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// HasFaults reports whether a lock's store has all faults of a scenario. Some exist only in Redis.
+// onlyInRedis lists the faults that need Redis's protocol or its keys.
+var onlyInRedis = []cluster.Ability{
+	cluster.CanFlush, cluster.CanEvict, cluster.CanErrorReply, cluster.CanRefuseRequests,
+	cluster.CanStrike, cluster.CanLoseReply,
+}
+
+// HasFaults reports whether a lock's store has all faults of a scenario.
 func HasFaults(lock impl.Spec, s *scenarios.Scenario) bool {
 	return lock.Store == "" || !slices.ContainsFunc(s.Nemesis.Missing(nil), func(a cluster.Ability) bool {
-		return a == cluster.CanFlush || a == cluster.CanErrorReply || a == cluster.CanRefuseRequests
+		return slices.Contains(onlyInRedis, a)
 	})
 }

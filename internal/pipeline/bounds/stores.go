@@ -1,0 +1,119 @@
+package bounds
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/nemesis"
+)
+
+// This file has what differs for a lock on etcd, ZooKeeper or PostgreSQL. No trace shows its commands, but the
+// simulator reports when it has sent something: the last request before the grant stands for the vote, and each one
+// during the hold for a renewal.
+
+// maxRequests is the number of requests in one TTL up to which faults strike at each of them.
+const maxRequests = 4
+
+// burstGap separates two requests. What follows sooner belongs to the first, as an acknowledgment does.
+const burstGap = 20 * time.Millisecond
+
+// isEnsemble reports whether the nodes are the members of a store that elects its leader.
+func (d deployment) isEnsemble() bool { return d.topology.Store() && d.nodes > 1 }
+
+// expiryLag returns how late the servers may notice that a lease has ended. How late they are in one run is chance:
+// etcd looks twice a second, and ZooKeeper once in a tick.
+func (d deployment) expiryLag(ttl time.Duration) time.Duration {
+	switch d.topology {
+	case cluster.Etcd:
+		return 500 * time.Millisecond
+	case cluster.ZooKeeper:
+		return min(max(ttl/10, 200*time.Millisecond), 2*time.Second)
+	}
+	return 0
+}
+
+// ttlUnit returns the unit in which the servers grant leases, or 0 if it is too small to matter.
+func (d deployment) ttlUnit() time.Duration {
+	if d.topology == cluster.Etcd {
+		return time.Second
+	}
+	return 0
+}
+
+// onStore returns the bounds without what does not apply to such a store.
+func (b Bounds) onStore() Bounds {
+	b.Failover, b.ClockRate = Failover{}, 0
+	if b.Crash.Nodes > 0 {
+		b.Crash.AOF = "always"
+	}
+	return b
+}
+
+// storeAssumptions explains what [Bounds.onStore] has changed.
+func (d deployment) storeAssumptions(asked Bounds) (assumptions []string) {
+	switch {
+	case asked.Failover.Lag == 0:
+	case d.isEnsemble():
+		assumptions = append(assumptions, "a majority has every grant, so a failover is only a crash of the leader")
+	default:
+		assumptions = append(assumptions, "the server has no replica, so it does not fail over")
+	}
+	if asked.Crash.Nodes > 0 && asked.Crash.AOF != "always" {
+		assumptions = append(assumptions, "a grant is on disk before it is acknowledged, so a crash loses none")
+	}
+	return assumptions
+}
+
+// members returns the nodes that a step or a crash strikes, given how many it may.
+func (s script) members(at placement, most int) []string {
+	switch {
+	case most >= s.nodes:
+		return nodeNames(1, s.nodes)
+	case at.member > 0:
+		names := nodeNames(1, s.nodes)
+		return slices.Sorted(slices.Values(slices.Concat(names, names)[at.member-1:][:most]))
+	case most > 1:
+		return nodeNames(1, most)
+	}
+	return []string{cluster.Primary}
+}
+
+// readRequests takes the vote and the renewals from the times at which the holder has sent something.
+func (t *timeline) readRequests(times []int64, atAcquire nemesis.Trigger, calledAt, ttl time.Duration) {
+	sentAfter := func(event nemesis.Trigger, eventAt, at time.Duration) command {
+		event.After = span(at - eventAt + time.Microsecond)
+		return command{at: at, trigger: event}
+	}
+	t.isUntraced = true
+	previous := t.granted
+	for _, sent := range times {
+		switch at := time.Duration(sent); {
+		case at < calledAt || t.granted == 0:
+		case at < t.granted:
+			t.vote = new(sentAfter(atAcquire, calledAt, at))
+		case at < t.released:
+			if at-previous > burstGap {
+				t.renewals = append(t.renewals, sentAfter(t.atGrant, t.granted, at))
+			}
+			previous = at
+		}
+	}
+	for _, renewal := range t.renewals {
+		if renewal.at < t.granted+ttl {
+			t.requests++
+		}
+	}
+}
+
+// aimedRenewals returns the number of renewals at which faults strike. The renewals in a trace are all alike, but
+// any other request may be a mere ping.
+func (t *timeline) aimedRenewals() int {
+	if t.isUntraced {
+		return min(t.requests, maxRequests)
+	}
+	return min(len(t.renewals), 1)
+}
+
+// hidesRenewals reports whether a renewal may happen at a moment at which no fault is aimed.
+func (t *timeline) hidesRenewals() bool { return t.vote == nil || t.requests > maxRequests }
