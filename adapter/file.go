@@ -75,6 +75,8 @@ type File struct {
 	Said func(client, line string) `yaml:"-"`
 
 	name, path, dir string
+	// isHosted is set for a lock of [Hosted], which has no file.
+	isHosted bool
 	// secrets redacts everything that the adapter writes, where it enters this package.
 	secrets secret.Redactor
 	// prepared are the adapter processes from which the next run's locks are copied.

@@ -41,6 +41,10 @@ func (g *grant) release(ctx context.Context) error {
 	l.mu.Lock()
 	delete(l.lost, g.name) // ignore a loss that is reported after the release
 	l.mu.Unlock()
+	if l.file.isHosted {
+		_, err := hostedLock{l}.call(ctx, protocol.Release, g.name)
+		return err
+	}
 	a, err := l.ask(ctx, g.thread, protocol.Release, g.name)
 	if errors.Is(err, errBusy) {
 		// A real user would release once the previous call had returned. Without this, the library

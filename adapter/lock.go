@@ -205,11 +205,16 @@ func (l *lock) acquire(ctx context.Context, verb protocol.Verb) (impl.Lease, err
 			return nil, impl.ErrUnknownOutcome.With(string(protocol.Acquire), "", l.env.Name, err)
 		}
 	}
+	return l.newGrant(a, thread, asked).lease(l.file.Abilities), nil
+}
+
+// newGrant returns the acquisition that an answer describes.
+func (l *lock) newGrant(a protocol.Answer, thread int, asked time.Time) *grant {
 	g := &grant{lock: l, thread: thread, name: a.Lease, fence: a.Fence, until: asked.Add(a.Valid)}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if lost := l.lost[a.Lease]; lost != nil { // another thread may have released a lease of the same name
 		g.lost = lost.done
 	}
-	return g.lease(l.file.Abilities), nil
+	return g
 }

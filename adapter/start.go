@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/adapter/virtual"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/servers/hosted"
 	"github.com/holdfast-io/holdfast/internal/servers/relay"
 )
 
@@ -127,9 +128,13 @@ func (l *lock) inVirtualTime(nodes []impl.Node, networks ...int) virtual.Program
 		}
 		return nil, fmt.Errorf("no node has the address %s", addr)
 	}
-	return virtual.Program{
+	program := virtual.Program{
 		Args: l.file.arguments(), Dir: l.file.dir, Env: l.file.environmentFor(cluster.SimAddress(runNetwork + 1)),
 		Host: l.host, WallClock: l.env.WallClock, Slot: l.host.Slot(), Dial: dial, Line: l.handleLine, Ended: l.abort,
 		Redact: l.file.secrets.Redact,
 	}
+	if l.file.isHosted {
+		program.Env, program.OnlyEnv = hosted.Environment(), true
+	}
+	return program
 }

@@ -1,9 +1,7 @@
 package harness
 
 import (
-	"context"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -11,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/cluster/programs"
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
@@ -27,7 +26,8 @@ func (zooKeeper) WithTTL(ttl time.Duration) (simbackend.Ensemble, error) {
 		return nil, err
 	}
 	if least, most := 2*minTick, 20*maxTick; ttl < least || ttl > most {
-		return nil, fmt.Errorf("ZooKeeper grants sessions of %v to %v, not %v: use another --ttl, or --on process", least, most, ttl)
+		err := fmt.Errorf("ZooKeeper grants sessions of %v to %v, not %v: use another --ttl, or --on process", least, most, ttl)
+		return nil, play.Refusal{Err: err}
 	}
 	return zooKeeper{tick: min(max(ttl/10, minTick), maxTick)}, nil
 }
@@ -53,12 +53,4 @@ func (k zooKeeper) Member(i int, all []simbackend.Addresses) (args []string, fil
 		"-Dorg.slf4j.simpleLogger.logFile=" + simservers.LogFile,
 	}
 	return append(args, command.Args...), files, err
-}
-
-func (zooKeeper) Ready(dial func(context.Context) (net.Conn, error)) error {
-	command, err := programs.ZooKeeper{ID: 1, Ensemble: make([]programs.Member, 1), ListenClient: ":0"}.Command()
-	if err != nil {
-		return err
-	}
-	return command.Ready(context.Background(), dial)
 }

@@ -132,7 +132,11 @@ func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
 			env = append(env, "HOLDFAST_SERVICE=1")
 		}
 	}
-	return forkExec(path, p.Args, p.Dir, env, inherited)
+	args := p.Args
+	if p.Application == nil { // an application starts in a shell, whose library finds its static programs
+		path, args = withHost(path, args)
+	}
+	return forkExec(path, args, p.Dir, env, inherited)
 }
 
 // inheritedFiles returns a new process's standard streams, followed by its socket to the simulator.
@@ -165,7 +169,10 @@ const newerJVMOptions = "-XX:AsyncDeflationInterval=0"
 // environment returns this process's environment, plus the program's variables and those that enable
 // virtual time.
 func (p *Program) environment(files preloadFiles) []string {
-	env := slices.Concat(os.Environ(), p.Env)
+	env := slices.Clone(p.Env)
+	if !p.OnlyEnv {
+		env = append(os.Environ(), env...)
+	}
 	add := func(name, suffix string) {
 		before := ""
 		for _, pair := range env {

@@ -1,10 +1,13 @@
 package virtual
 
 import (
+	"debug/elf"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -15,6 +18,30 @@ import (
 )
 
 // This file has what the simulator does for Go programs; see library/guest.h.
+
+// hostScript is HOST_SCRIPT of library/guest_parts.h.
+const hostScript = `echo "holdfast: the preload library could not start $0" >&2; exit 126`
+
+// withHost returns the path and the arguments that start a program, in a host if it is static.
+func withHost(path string, args []string) (string, []string) {
+	absolute, err := filepath.Abs(path) // the host starts in another directory
+	if err != nil || !isStatic(path) {
+		return path, args
+	}
+	return "/bin/sh", append([]string{"sh", "-c", hostScript, absolute}, args...)
+}
+
+// isStatic reports whether a file is an executable that loads no libraries.
+func isStatic(path string) bool {
+	f, err := elf.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	// The dynamic loader names no interpreter either, but it does preload libraries.
+	isLoader := strings.HasPrefix(filepath.Base(path), "ld-") || strings.HasPrefix(filepath.Base(path), "ld.so")
+	return !isLoader && !slices.ContainsFunc(f.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP })
+}
 
 // goRun sends a host the program to execute instead of "go run".
 func (p *Process) goRun(m *member) error {

@@ -2,6 +2,7 @@ package programs
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -19,6 +20,8 @@ type Etcd struct {
 	Name string
 	// Dir is the data directory. A member resumes from existing data, and starts afresh if it is empty.
 	Dir string
+	// Log is the file to which it logs; empty means its standard error.
+	Log string
 	// ListenClient and ListenPeer are the addresses, host:port, it listens on.
 	ListenClient, ListenPeer string
 	// AdvertiseClient is the address given to clients that list the members; empty means ListenClient.
@@ -83,7 +86,7 @@ func (e Etcd) Command() (Command, error) {
 			"--heartbeat-interval", milliseconds(e.Heartbeat, 50*time.Millisecond),
 			"--election-timeout", milliseconds(e.Election, 500*time.Millisecond),
 			"--logger", "zap",
-			"--log-outputs", "stderr",
+			"--log-outputs", cmp.Or(e.Log, "stderr"),
 		},
 		Dirs:  []string{e.Dir},
 		Stop:  syscall.SIGTERM,

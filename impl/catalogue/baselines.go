@@ -3,10 +3,12 @@
 package catalogue
 
 import (
+	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/impl/baselines/etcd"
 	"github.com/holdfast-io/holdfast/impl/baselines/postgres"
 	"github.com/holdfast-io/holdfast/impl/baselines/zookeeper"
 	"github.com/holdfast-io/holdfast/impl/own"
+	"github.com/holdfast-io/holdfast/internal/servers/hosted"
 )
 
 // Baselines returns the common alternatives to a Redis lock: the standard recipes of other stores,
@@ -35,9 +37,14 @@ func pausedHolder(guard string) []string {
 	}
 }
 
+const etcdName = "etcd"
+
+// In the simulator, etcd's client runs in a copy of the program that has linked this package.
+func init() { hosted.Main(etcdName, etcd.New) }
+
 func etcdEntry() Entry {
-	return Entry{
-		Name:      "etcd",
+	return adapter.Hosted(Entry{
+		Name:      etcdName,
 		Store:     StoreEtcd,
 		About:     "the mutex of etcd client v3.7.3 on three members; the revision is the fencing token, TTLs are whole seconds",
 		New:       etcd.New,
@@ -52,7 +59,7 @@ func etcdEntry() Entry {
 		Unsafe: own.UnsafeTold,
 		Weaknesses: append(pausedHolder("revision"),
 			"the holder is notified up to a second after its lease expires (partition-holder)"),
-	}
+	})
 }
 
 func zookeeperEntry() Entry {

@@ -176,10 +176,13 @@ func (s source) selected(f func(at token.Position, of, name string)) {
 
 // TestOnlyMainExits checks that library code never exits the process.
 func TestOnlyMainExits(t *testing.T) {
-	const exits = "impl/unruly/unruly.go" // a lock whose misbehaviour is just that
+	exits := []string{
+		"impl/unruly/unruly.go",             // a lock whose misbehaviour is just that
+		"internal/servers/hosted/hosted.go", // the main function of a child
+	}
 	banned := []string{"os.Exit", "log.Fatal", "log.Fatalf", "log.Fatalln"}
 	for _, s := range sources(t) {
-		if strings.HasPrefix(s.path, "cli/") || strings.HasPrefix(s.path, "tests/") || strings.Contains("/"+s.path, "/cmd/") || strings.HasSuffix(s.path, "_test.go") || s.path == exits {
+		if strings.HasPrefix(s.path, "cli/") || strings.HasPrefix(s.path, "tests/") || strings.Contains("/"+s.path, "/cmd/") || strings.HasSuffix(s.path, "_test.go") || slices.Contains(exits, s.path) {
 			continue
 		}
 		s.selected(func(at token.Position, of, name string) {

@@ -12,8 +12,7 @@
 
 #define HOST "/bin/sh"
 
-// The library recognizes a host by its script, which the shell runs only if the library is missing.
-static char host_script[] = "echo \"holdfast: the preload library could not start $0\" >&2; exit 126";
+static char host_script[] = HOST_SCRIPT;
 
 static int count_of(char *const list[]) {
 	int n = 0;
@@ -134,7 +133,7 @@ static _Noreturn void execute_built(void) {
 }
 
 const char *hosted_path(char **argv) {
-	if (count_of(argv) < HOST_ARGUMENTS || strcmp(argv[2], host_script)) return 0;
+	if (!is_host(argv)) return 0;
 	const char *path = argv[HOST_ARGUMENTS - 1];
 	if (is_go_command(path)) execute_built();
 	return path;

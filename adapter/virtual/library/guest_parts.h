@@ -35,6 +35,10 @@ enum linking read_executable(int fd, struct executable *headers);
 // A host is started with this many arguments before the program's own. The last is the program's path.
 enum { HOST_ARGUMENTS = 4 };
 
+// The library recognizes a host by its script, which the shell runs only if the library is missing.
+#define HOST_SCRIPT "echo \"holdfast: the preload library could not start $0\" >&2; exit 126"
+int is_host(char **argv);
+
 // hosted_path returns the path of the program that a host is to run, or null in any other process.
 // It does not return for "go run".
 const char *hosted_path(char **argv);

@@ -1,14 +1,14 @@
 package simservers
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/servers/member"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
@@ -33,10 +33,10 @@ func (c setup) startMember(s *server, seed int64) error {
 }
 
 // bootEnsemble starts the servers, and runs them up to the epoch.
-func (c setup) bootEnsemble(n *network) error {
+func (c setup) bootEnsemble(n *network) (version string, err error) {
 	for _, s := range n.servers {
 		if err := c.startMember(s, int64(1+s.index)<<32); err != nil {
-			return err
+			return "", err
 		}
 		n.runUntil(n.now + int64(startInterval))
 	}
@@ -45,28 +45,33 @@ func (c setup) bootEnsemble(n *network) error {
 		if n.err != nil {
 			break
 		}
-		if err := c.ensemble.Ready(s.dialDirect); err != nil && n.err == nil {
-			return errors.Join(fmt.Errorf("%w: %s: %w", errSlowBoot, s.name, err), s.logTail())
+		status, err := s.status(c.topology)
+		if err == nil && !status.HasLeader {
+			err = errors.New("it has no leader")
 		}
+		if err != nil && n.err == nil {
+			return "", errors.Join(fmt.Errorf("%w: %s: %w", errSlowBoot, s.name, err), s.logTail())
+		}
+		version = status.Version
 	}
-	return n.err
+	return version, n.err
 }
 
-// directConn is a connection that bypasses the network. It has only the methods of an
-// [io.ReadWriteCloser], and a read returns what the server has answered at once.
-type directConn struct {
-	net.Conn
-	control
-	server *server
-}
-
-func (s *server) dialDirect(context.Context) (net.Conn, error) {
+// status asks a member, past the network and in no time.
+func (s *server) status(t cluster.Topology) (member.Status, error) {
 	if !s.responds() || !s.listens(s.port) {
-		return nil, errUnresponsive
+		return member.Status{}, errUnresponsive
 	}
 	c := &directConn{server: s}
 	c.socket = s.connect(&c.control, ownPort)
-	return c, nil
+	defer c.close()
+	return member.Ask(t, c)
+}
+
+// directConn is a connection that bypasses the network. A read returns what the server has answered at once.
+type directConn struct {
+	control
+	server *server
 }
 
 func (c *directConn) Write(b []byte) (int, error) {
@@ -83,8 +88,7 @@ func (c *directConn) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-func (c *directConn) Close() error {
+func (c *directConn) close() {
 	c.server.post(record{kind: recordEnd, id: c.socket.id})
 	c.server.run()
-	return nil
 }

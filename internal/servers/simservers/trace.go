@@ -172,10 +172,11 @@ func (w *World) observe() {
 			continue
 		}
 		n.logged = false
-		if n.stream == nil {
-			w.observeSentinel(n)
-		} else {
+		switch {
+		case n.stream != nil:
 			n.observeRole()
+		case w.cfg.Ensemble == nil:
+			w.observeSentinel(n)
 		}
 	}
 }

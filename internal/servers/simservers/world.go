@@ -155,5 +155,5 @@ func (w *World) Abilities() []cluster.Ability { return simbackend.Abilities(w.cf
 // Elects implements [cluster.Elector].
 func (w *World) Elects() bool { return w.cfg.Topology == cluster.Sentinel }
 
-// Version returns the product and version of the servers, or "" for an ensemble.
+// Version returns the product and version of the servers.
 func (w *World) Version() (product, version string) { return w.template.product, w.template.version }

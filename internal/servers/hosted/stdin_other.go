@@ -1,0 +1,7 @@
+//go:build !linux
+
+package hosted
+
+import "os"
+
+func standardInput() *os.File { return os.Stdin }
