@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/cluster/programs"
 	"github.com/holdfast-io/holdfast/harness/play"
+	"github.com/holdfast-io/holdfast/internal/leases"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
@@ -17,19 +18,16 @@ import (
 // zooKeeper runs the process world's ZooKeeper in virtual time. It implements [simbackend.Ensemble].
 type zooKeeper struct{ tick time.Duration }
 
-// The tick of the process world, and ZooKeeper's default. A session lasts 2 to 20 ticks.
-const minTick, maxTick = 200 * time.Millisecond, 2 * time.Second
-
-// WithTTL keeps the process world's ratio of ten ticks to its default TTL. Every tick costs processor time.
 func (zooKeeper) WithTTL(ttl time.Duration) (simbackend.Ensemble, error) {
 	if err := process.AvailableFor(cluster.ZooKeeper); err != nil {
 		return nil, err
 	}
-	if least, most := 2*minTick, 20*maxTick; ttl < least || ttl > most {
-		err := fmt.Errorf("ZooKeeper grants sessions of %v to %v, not %v: use another --ttl, or --on process", least, most, ttl)
+	if granted := leases.Granted(cluster.ZooKeeper); !granted.Has(ttl) {
+		err := fmt.Errorf("ZooKeeper grants sessions of %v to %v, not %v: use another --ttl, or --on process",
+			granted.Least, granted.Most, ttl)
 		return nil, play.Refusal{Err: err}
 	}
-	return zooKeeper{tick: min(max(ttl/10, minTick), maxTick)}, nil
+	return zooKeeper{tick: leases.ZooKeeperTick(ttl)}, nil
 }
 
 func (k zooKeeper) Member(i int, all []simbackend.Addresses) (args []string, files map[string]string, err error) {

@@ -105,12 +105,12 @@ func serverFaults(servers int) (out []fault) {
 		add(nodeStall, nodeRestart, allNodes)
 		return out
 	}
-	leader := []string{cluster.Primary}
+	leader := []string{"leader"}
 	add(leaderStall, leaderRestart, leader)
 	add("stall of all nodes", "restart of all nodes", allNodes)
 	for _, length := range stalls {
 		// The clients still reach it, and it goes on for a while as if it were the leader.
-		cut := nemesis.Cut{From: leader, To: allNodes, Mode: cluster.Drop}
+		cut := nemesis.Cut{From: leader, To: []string{"followers"}, Mode: cluster.Drop}
 		out = append(out, lasting(fault{kind: "isolated leader", size: length, late: true}, cut, length))
 	}
 	return out

@@ -14,6 +14,7 @@ const (
 	caller    = "caller"
 	clients   = "clients"
 	nodes     = "nodes"
+	leader    = "leader"
 	replicas  = "replicas"
 	sentinels = "sentinels"
 )
@@ -48,11 +49,14 @@ func (g *generator) hasReplicas() bool {
 	return g.Topology.Replicates() || g.Topology == cluster.RedisCluster
 }
 
-// someNodes draws the nodes that a fault strikes. As in Jepsen, those are the primary, one node, a minority, a
-// majority or all.
+// someNodes draws the nodes that a fault strikes. As in Jepsen, those are the primary or the leader, one node, a
+// minority, a majority or all.
 func (g *generator) someNodes() []string {
 	if g.hasPrimary() && g.rng.IntN(2) == 0 {
 		return []string{cluster.Primary}
+	}
+	if g.Topology.HasLeader() && g.rng.IntN(2) == 0 {
+		return []string{leader}
 	}
 	majority := g.Nodes/2 + 1
 	count := pick(g, 1, 1, max(g.Nodes-majority, 1), majority, g.Nodes)

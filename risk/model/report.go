@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/leases"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -172,15 +173,10 @@ func (s *Study) changes(q Question) []change {
 // ttlsAround returns the other TTLs to evaluate.
 func ttlsAround(ttl time.Duration, lock impl.Spec) []time.Duration {
 	var out []time.Duration
-	least, most, unit := LeastTTL, MostTTL, time.Nanosecond
-	switch cluster.Topology(lock.Store) {
-	case cluster.Etcd:
-		least, unit = 2*time.Second, time.Second
-	case cluster.ZooKeeper:
-		least, most = 400*time.Millisecond, 40*time.Second
-	}
+	granted := leases.Granted(cluster.Topology(lock.Store))
 	for _, x := range []float64{0.125, 0.25, 0.5, 2, 4, 8} {
-		if t := time.Duration(x * float64(ttl)).Truncate(unit); t >= least && t <= most {
+		t := time.Duration(x * float64(ttl)).Truncate(granted.Unit)
+		if t >= LeastTTL && t <= MostTTL && granted.Has(t) && !slices.Contains(out, t) {
 			out = append(out, t)
 		}
 	}

@@ -233,6 +233,9 @@ func (r *Report) Remarks() []string {
 			out = append(out, fmt.Sprintf("Assumed for %s: %s.", p.cause.name, rate(&q.Causes).Source))
 		}
 	}
+	if len(r.parts) > 0 && r.parts[0].lock.Store != "" {
+		out = append(out, "On "+r.parts[0].lock.Store+", a restarted node keeps its data, and no replica that lags takes over.")
+	}
 	return append(out, "All rates are per year, with 95% intervals. Not simulated: three faults at once, "+
 		"two of one kind, late messages and clocks that run fast; see docs/explanation/risk-model.md.")
 }

@@ -30,7 +30,7 @@ var roles = []role{
 		[]string{"support"}},
 	{"locks", "impl/...", []string{"lock interface"}},
 	{"checks", "checker/...", []string{"records"}},
-	{"core", "scenarios nemesis cluster harness/play harness/blame internal/randomfaults",
+	{"core", "scenarios nemesis cluster harness/play harness/blame internal/randomfaults internal/leases",
 		[]string{"lock interface", "records"}},
 	{"simulation", "cluster/sim/... cluster/process/keyspace harness/simulator adapter/... adapters internal/servers/...", []string{"core"}},
 	{"real servers", "cluster/process/... cluster/container cluster/programs resource", []string{"simulation"}},

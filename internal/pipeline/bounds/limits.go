@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/leases"
 )
 
 // reach is the number of TTLs up to which a limit is searched.
@@ -52,10 +54,11 @@ func (s *Search) Limit(ctx context.Context, b Bounds, harm Harm, d Dimension) Li
 	l := limitSearch{Search: s, harm: harm, dimension: d}
 	var deployed deployment
 	deployed, l.bounds = s.lock.deploy(b)
+	l.ttls = leases.Granted(deployed.topology)
 	switch sc, calm, err := s.calm(ctx, b, freeLock); {
 	case err != nil: // the search reports it
-	case d == TTL && deployed.ttlUnit() > 0:
-		l.step = deployed.ttlUnit().Seconds()
+	case d == TTL && l.ttls.Unit > grain:
+		l.step = l.ttls.Unit.Seconds()
 	case !calm.hasLease:
 		l.allowance = l.unit(precision)
 	case !sc.seesNearMisses(calm, harm):
@@ -77,6 +80,8 @@ type limitSearch struct {
 	dimension Dimension
 	// allowance is the distance that the limit keeps from the last harmless value.
 	allowance float64
+	// ttls are the TTLs that the servers grant.
+	ttls leases.Range
 	// step is the unit of which every value must be a multiple, or 0.
 	step float64
 }
@@ -105,7 +110,8 @@ func (l limitSearch) ends() (mildest, harshest float64) {
 	case ClockRate:
 		return 0, max(1, yours)
 	case TTL:
-		return most, max(min(1, yours/reach), l.lock.Spec.MinHold.Seconds(), min(yours, MinTTL.Seconds()))
+		least = max(min(1, yours/reach), l.lock.Spec.MinHold.Seconds(), min(yours, MinTTL.Seconds()))
+		return min(most, l.ttls.Most.Seconds()), l.possible(max(least, l.ttls.Least.Seconds()))
 	case Work:
 		return precision.Seconds(), most
 	case CrashDowntime, FailoverDowntime:
@@ -121,7 +127,6 @@ func (l limitSearch) findHarmAt(ctx context.Context, value float64) (*evidence, 
 func (l limitSearch) run(ctx context.Context) (LimitStatus, float64, error) {
 	yours := l.bounds.Get(l.dimension)
 	mildest, harshest := l.ends()
-	harshest = l.possible(harshest)
 	found, err := l.findHarmAt(ctx, yours)
 	if err != nil {
 		return "", 0, err

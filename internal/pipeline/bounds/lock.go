@@ -88,7 +88,7 @@ func (l Lock) deploy(b Bounds) (deployment, Bounds) {
 		b.Failover = Failover{}
 	}
 	if d.topology.Store() {
-		b = b.onStore()
+		b = b.onStore(d.topology)
 	}
 	if l.Spec.FixedTTL > 0 {
 		b.TTL = l.Spec.FixedTTL

@@ -91,6 +91,11 @@ func (b Bounds) faults() []Fault {
 	return faults
 }
 
+// delaysHolder reports whether a fault makes a hold or a renewal take longer.
+func (f Fault) delaysHolder() bool {
+	return f == FaultPause || f == FaultCutOff || f == FaultLateMessage
+}
+
 // size returns the bound of a fault. That of a crash is its least downtime.
 func (b Bounds) size(f Fault) time.Duration {
 	return map[Fault]time.Duration{
@@ -144,8 +149,9 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 	case FaultCrash:
 		add(true, placement{point: afterVote})
 		add(mayRenew, placement{point: afterVote, untilExpiry: true})
-		add(renews && !d.isEnsemble(), placement{point: beforeRenewal})
-		for member := 1; member <= d.nodes && d.isEnsemble(); member++ { // any of them may have the holder's connection
+		add(renews && !d.topology.HasLeader(), placement{point: beforeRenewal})
+		// Any member may have the holder's connection.
+		for member := 1; member <= d.nodes && d.topology.HasLeader(); member++ {
 			add(renews, placement{point: beforeRenewal, member: member})
 		}
 	case FaultFailover:

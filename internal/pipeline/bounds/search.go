@@ -130,7 +130,7 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 		r.NotTried = append(r.NotTried, "more faults at once")
 	}
 	if asked.ClockRate != b.ClockRate {
-		r.NotTried = append(r.NotTried, "the clock rate, which holdfast cannot set on these servers")
+		r.NotTried = append(r.NotTried, "the clock rate")
 	}
 	r.NotTried = append(r.NotTried, "two faults of one kind", "eviction", "steps of a client's clock")
 	if b.Failover.Lag > 0 {
@@ -158,7 +158,9 @@ func (s *Search) addCaveats(ctx context.Context, r *Result, asked Bounds) {
 	if sc.isFenced {
 		r.Assumptions = append(r.Assumptions, "the resource checks fencing tokens on reads and writes")
 	}
-	if calm.vote == nil || calm.isUntraced {
+	if calm.isUntraced {
+		r.NotTried = append(r.NotTried, "late requests from before the hold")
+	} else if calm.vote == nil {
 		r.NotTried = append(r.NotTried, "faults at single commands, which the trace of this lock does not show")
 	}
 }

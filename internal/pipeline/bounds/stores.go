@@ -18,32 +18,15 @@ const maxRequests = 4
 // burstGap separates two requests. What follows sooner belongs to the first, as an acknowledgment does.
 const burstGap = 20 * time.Millisecond
 
-// isEnsemble reports whether the nodes are the members of a store that elects its leader.
-func (d deployment) isEnsemble() bool { return d.topology.Store() && d.nodes > 1 }
-
-// expiryLag returns how late the servers may notice that a lease has ended. How late they are in one run is chance:
-// etcd looks twice a second, and ZooKeeper once in a tick.
-func (d deployment) expiryLag(ttl time.Duration) time.Duration {
-	switch d.topology {
-	case cluster.Etcd:
-		return 500 * time.Millisecond
-	case cluster.ZooKeeper:
-		return min(max(ttl/10, 200*time.Millisecond), 2*time.Second)
-	}
-	return 0
-}
-
-// ttlUnit returns the unit in which the servers grant leases, or 0 if it is too small to matter.
-func (d deployment) ttlUnit() time.Duration {
-	if d.topology == cluster.Etcd {
-		return time.Second
-	}
-	return 0
-}
+// leader is the target of a fault that strikes whichever member leads.
+const leader = "leader"
 
 // onStore returns the bounds without what does not apply to such a store.
-func (b Bounds) onStore() Bounds {
-	b.Failover, b.ClockRate = Failover{}, 0
+func (b Bounds) onStore(t cluster.Topology) Bounds {
+	b.Failover = Failover{}
+	if t.HasLeader() { // their leases follow the monotonic clock, whose rate holdfast cannot change
+		b.ClockRate = 0
+	}
 	if b.Crash.Nodes > 0 {
 		b.Crash.AOF = "always"
 	}
@@ -54,7 +37,7 @@ func (b Bounds) onStore() Bounds {
 func (d deployment) storeAssumptions(asked Bounds) (assumptions []string) {
 	switch {
 	case asked.Failover.Lag == 0:
-	case d.isEnsemble():
+	case d.topology.HasLeader():
 		assumptions = append(assumptions, "a majority has every grant, so a failover is only a crash of the leader")
 	default:
 		assumptions = append(assumptions, "the server has no replica, so it does not fail over")
@@ -76,7 +59,7 @@ func (s script) members(at placement, most int) []string {
 	case most > 1:
 		return nodeNames(1, most)
 	}
-	return []string{cluster.Primary}
+	return []string{leader}
 }
 
 // readRequests takes the vote and the renewals from the times at which the holder has sent something.
@@ -117,3 +100,21 @@ func (t *timeline) aimedRenewals() int {
 
 // hidesRenewals reports whether a renewal may happen at a moment at which no fault is aimed.
 func (t *timeline) hidesRenewals() bool { return t.vote == nil || t.requests > maxRequests }
+
+// withWaitingRival returns the script with a rival that asks from the grant until the hold should be over.
+func (s script) withWaitingRival() script {
+	s.rival, s.polls = justAfter(s.calm.granted), true
+	end := s.calm.granted + s.work
+	for _, f := range s.faults {
+		if f.fault.delaysHolder() {
+			end += f.size
+		}
+	}
+	s.length = end.Truncate(time.Second) + 2*time.Second
+	return s
+}
+
+// wasContested reports whether that rival has waited throughout the hold. It has not if it got the lock first.
+func (s script) wasContested(t *timeline) bool {
+	return t.granted > 0 && t.rivalGranted > t.granted && t.believed <= s.length && t.wrote <= s.length
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/leases"
 )
 
 // precision is the longest time that a rival is expected to need to get the lock and read.
@@ -48,15 +49,14 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 // uncertainty returns a fault whose worst case the search cannot arrange, how much longer it must be to cover that
 // case, and why. The slack is 0 if there is no such fault.
 func (s script) uncertainty() (fault int, slack time.Duration, reason string) {
-	lag := s.expiryLag(s.bounds.TTL)
+	lag := leases.ExpiryLag(s.topology, s.bounds.TTL)
 	if i := slices.IndexFunc(s.faults, func(f sizedFault) bool { return f.phase > 0 }); i >= 0 {
 		phase := s.faults[i].phase
 		slack = min(s.startOf(phase+1), s.bounds.Work) - s.startOf(phase)
 		return i, slack + lag, "the trace of this lock does not show the worst moment for it"
 	}
 	for i, f := range slices.Backward(s.faults) {
-		delaysHolder := f.fault == FaultPause || f.fault == FaultCutOff || f.fault == FaultLateMessage
-		if delaysHolder && !f.justInTime {
+		if f.fault.delaysHolder() && !f.justInTime {
 			return i, lag, "the servers may notice an expiry so much sooner than in these runs"
 		}
 	}
@@ -74,24 +74,40 @@ func (s *Search) tryAmountsOfWork(ctx context.Context, sc script, p plan, harm H
 	amounts := []time.Duration{sc.work}
 	for i := 0; i < min(len(amounts), maxAmounts); i++ {
 		sc.work = amounts[i]
-		alone := s.observe(ctx, sc)
-		if alone.err != nil {
-			return nil, alone.err
-		}
-		found, err := s.challenge(ctx, sc, alone.timeline, harm)
+		hold, found, err := s.tryHold(ctx, sc, harm)
 		if found != nil {
 			found.plan, nearMiss = p, found
 		}
 		if found.isHarm() || err != nil {
 			return found, err
 		}
-		for _, work := range alone.shorterWork(p.delaysWrite()) {
+		for _, work := range hold.shorterWork(p.delaysWrite()) {
 			if work < sc.work && !slices.Contains(amounts, work) {
 				amounts = append(amounts, work)
 			}
 		}
 	}
 	return nearMiss, nil
+}
+
+// tryHold runs one hold alone and with rivals. Without a trace, the run alone would not show when a rival should
+// arrive, so one run with a rival that waits usually replaces them all.
+func (s *Search) tryHold(ctx context.Context, sc script, harm Harm) (*timeline, *evidence, error) {
+	if sc.calm != nil && sc.calm.isUntraced {
+		contested := sc.withWaitingRival()
+		switch o := s.observe(ctx, contested); {
+		case o.harms[harm] != "":
+			return o.timeline, &evidence{script: contested}, nil
+		case o.err != nil || contested.wasContested(o.timeline):
+			return o.timeline, nil, o.err
+		}
+	}
+	alone := s.observe(ctx, sc)
+	if alone.err != nil {
+		return nil, nil, alone.err
+	}
+	found, err := s.challenge(ctx, sc, alone.timeline, harm)
+	return alone.timeline, found, err
 }
 
 // challenge repeats a hold with a rival that arrives at each moment at which it may get in.

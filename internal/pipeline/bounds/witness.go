@@ -92,7 +92,7 @@ func (s script) describe(f sizedFault) string {
 		atVote: "the reply to a vote", beforeRenewal: "a renewal", atRenewal: "the reply to a renewal",
 		atWrite: "the holder's write", atCleanup: "a request from before the hold",
 	}[f.point]
-	nodes := strings.ReplaceAll(strings.Join(s.targets(f), " and "), cluster.Primary, "the leader")
+	nodes := strings.ReplaceAll(strings.Join(s.targets(f), " and "), leader, "the leader")
 	switch f.fault {
 	case FaultPause:
 		return fmt.Sprintf("the holder pauses for %s %s", size, where)

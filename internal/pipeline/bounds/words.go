@@ -32,7 +32,8 @@ func (d Dimension) Label() string {
 // Headline returns the verdict in one line.
 func (r *Result) Headline() string {
 	subject := r.Lock + " on " + text.Nodes(r.Nodes)
-	if r.Topology != cluster.Single && r.Topology != cluster.Independent {
+	isObvious := r.Topology == cluster.Single || r.Topology == cluster.Independent || string(r.Topology) == r.Lock
+	if !isObvious {
 		subject += fmt.Sprintf(" (%s)", r.Topology)
 	}
 	harms := func(v Verdict, phrase func(Harm) string, conjunction string) string {
