@@ -17,6 +17,7 @@ import (
 func Hosted(lock impl.Spec) impl.Spec {
 	f := &File{name: lock.Name, Store: lock.Store, Abilities: lock.Abilities, Threads: true, isHosted: true}
 	inProcess := lock.New
+	lock.WallClock = true // the simulator has the clock of the whole process
 	lock.Prepare = func(ctx context.Context, locks int) (err error) {
 		if f.Command, err = hosted.Command(f.name); err != nil {
 			return err

@@ -59,6 +59,9 @@ func (t Topology) Replicates() bool { return t == Replicated || t == Sentinel }
 // such a store run in no other topology.
 func (t Topology) Store() bool { return t == Etcd || t == ZooKeeper || t == Postgres }
 
+// HasLeader reports whether the topology's nodes elect a leader among themselves; see [Led].
+func (t Topology) HasLeader() bool { return t == Etcd || t == ZooKeeper }
+
 // MasterName is the name under which the sentinels monitor the primary.
 const MasterName = "holdfast"
 
@@ -368,6 +371,13 @@ type Migrator interface {
 type Elector interface {
 	// Elects reports whether they do so in this cluster's topology.
 	Elects() bool
+}
+
+// Led is a cluster in a topology that has a leader.
+type Led interface {
+	// Leader returns the responding node that leads in the latest term. During an election the error
+	// matches [ErrImpossible].
+	Leader(ctx context.Context) (string, error)
 }
 
 // Witnessed is a cluster that may have servers without data.

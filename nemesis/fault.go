@@ -95,12 +95,15 @@ const (
 	wordMajority = "majority" // the smallest quorum, taken from the last nodes
 	// wordSentinels are the servers without data that watch the nodes.
 	wordSentinels = "sentinels"
+	// wordLeader and wordFollowers are for etcd and ZooKeeper. Followers are all other nodes, even dead ones.
+	wordLeader    = "leader"
+	wordFollowers = "followers"
 )
 
 // Words returns the keywords that a scenario may use as targets besides client and node names.
 func Words() []string {
 	return []string{wordHolder, wordCaller, wordOthers, wordClients, wordNodes, wordPrimary,
-		wordReplicas, wordMinority, wordMajority, wordSentinels, cluster.Resource}
+		wordReplicas, wordMinority, wordMajority, wordSentinels, wordLeader, wordFollowers, cluster.Resource}
 }
 
 // resolve turns target words and names into names.
@@ -163,6 +166,12 @@ func (s Scene) resolveOne(target string) ([]string, error) {
 		}
 		primary := s.primary()
 		return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == primary }), nil
+	case wordLeader:
+		leader, err := s.leader()
+		return []string{leader}, err
+	case wordFollowers:
+		leader, err := s.leader()
+		return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == leader }), err
 	case wordSentinels:
 		return s.witnesses(), nil
 	case cluster.Resource:
@@ -174,8 +183,8 @@ func (s Scene) resolveOne(target string) ([]string, error) {
 	return nil, fmt.Errorf("unknown target %q: nodes are %v, clients %v, keywords %v", target, nodes, clients, Words())
 }
 
-// shardTimeout bounds the query for the node that serves the lock's slot.
-const shardTimeout = 5 * time.Second
+// queryTimeout bounds the query for the leader, or for the node that serves the lock's slot.
+const queryTimeout = 5 * time.Second
 
 // shard returns the Redis Cluster node that serves the lock's slot, and its replicas.
 func (s Scene) shard() (primary string, replicas []string, err error) {
@@ -183,9 +192,20 @@ func (s Scene) shard() (primary string, replicas []string, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), shardTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), queryTimeout)
 	defer cancel()
 	return e.Shard(ctx)
+}
+
+// leader returns the leader of etcd or ZooKeeper.
+func (s Scene) leader() (string, error) {
+	e, err := clusterAs[cluster.Led](s)
+	if err != nil {
+		return "", err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), queryTimeout)
+	defer cancel()
+	return e.Leader(ctx)
 }
 
 // witnesses returns the servers without data, such as sentinels.

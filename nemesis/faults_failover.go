@@ -21,6 +21,8 @@ import (
 // In a Redis Cluster, the primary of the lock's slot is killed, and the other nodes elect a
 // replica once they detect it. With [cluster.Force] or [cluster.Takeover], the primary keeps
 // running and its replica replaces it immediately.
+//
+// In etcd and ZooKeeper, the leader is killed or, with Alive, partitioned from its followers; see [Plan.For].
 type Failover struct {
 	To string `yaml:"to"` // the default is the first live replica
 	// Alive leaves the old primary running, so there are two primaries (split brain); clients
@@ -35,6 +37,18 @@ const modeKill = "kill"
 
 // keepsOldPrimary reports whether the mode leaves a Redis Cluster's old primary running.
 func (f Failover) keepsOldPrimary() bool { return f.Mode != "" && f.Mode != modeKill }
+
+// ofLeader returns the fault that makes the nodes elect another leader, or f if it asks for more than that.
+// The history must not show a failover, which the checks take for a possible loss of data.
+func (f Failover) ofLeader() Fault {
+	switch {
+	case f.To != "" || f.keepsOldPrimary():
+		return f
+	case f.Alive:
+		return Partition{Groups: [][]string{{wordLeader}, {wordFollowers}}}
+	}
+	return Kill{Node: []string{wordLeader}}
+}
 
 // Kind implements [Fault].
 func (Failover) Kind() string { return "failover" }

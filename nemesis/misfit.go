@@ -29,6 +29,10 @@ func (p Plan) Misfit(t cluster.Topology, nodes int) string {
 				return fmt.Sprintf("the fault plan targets %s, but the %s topology has %s in this run", name, t, text.Nodes(nodes))
 			case name == wordReplicas && !hasReplicas(t):
 				return fmt.Sprintf("the fault plan targets replicas, but the %s topology has none", t)
+			case (name == wordLeader || name == wordFollowers) && !t.HasLeader():
+				return fmt.Sprintf("the fault plan targets the %s, but only etcd and ZooKeeper have a leader", name)
+			case name == wordFollowers && nodes < 2:
+				return fmt.Sprintf("the fault plan targets followers, but the %s topology has one node in this run", t)
 			case name == wordMinority && nodes < 3:
 				return fmt.Sprintf("the fault plan targets a minority of the nodes, but the %s topology has %s in this run", t, text.Nodes(nodes))
 			}
@@ -45,9 +49,9 @@ func shardMisfit(f Fault, t cluster.Topology) string {
 	switch f := f.(type) {
 	case Failover:
 		switch {
-		case !hasReplicas(t):
+		case !hasReplicas(t) && !t.HasLeader():
 			return fmt.Sprintf("the fault plan has a failover, but the %s topology has no replica", t)
-		case f.To != "" && t == cluster.Sentinel:
+		case f.To != "" && (t == cluster.Sentinel || t.HasLeader()):
 			return fmt.Sprintf("the fault plan has a failover to %s, but the new primary cannot be chosen in the %s topology", f.To, t)
 		case f.keepsOldPrimary() && t != cluster.RedisCluster:
 			return fmt.Sprintf("the fault plan has a failover with mode %s, but the %s topology is not a Redis Cluster", f.Mode, t)

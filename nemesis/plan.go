@@ -22,11 +22,18 @@ type Step struct {
 // Plan is the list of faults to inject in a run.
 type Plan []Step
 
-// For returns the steps of the plan that apply to a topology.
+// For returns the steps of the plan that apply to a topology. Where the nodes have a leader, a
+// failover becomes the fault that deposes it.
 func (p Plan) For(t cluster.Topology) Plan {
-	return slices.DeleteFunc(slices.Clone(p), func(s Step) bool {
+	steps := slices.DeleteFunc(slices.Clone(p), func(s Step) bool {
 		return len(s.Topologies) > 0 && !slices.Contains(s.Topologies, t)
 	})
+	for i, s := range steps {
+		if f, ok := s.Fault.(Failover); ok && t.HasLeader() {
+			steps[i].Fault = f.ofLeader()
+		}
+	}
+	return steps
 }
 
 // Missing lists the features that the plan needs and the world lacks.

@@ -34,11 +34,12 @@ var (
 	oneNode         = targetClass{words: []string{"primary"}, letters: "n"}
 	oneServer       = targetClass{words: []string{"primary", cluster.Resource}, letters: "n"}
 	oneClient       = targetClass{words: []string{"holder", "caller"}, letters: "c"}
-	nodes           = targetClass{words: []string{"nodes", "primary", "replicas", "minority", "majority"}, letters: "n"}
-	servers         = targetClass{words: append(slices.Clone(nodes.words), "sentinels"), letters: "ns"}
-	parties         = targetClass{letters: "ncs", words: []string{
+	nodes           = targetClass{letters: "n", words: []string{
+		"nodes", "primary", "replicas", "minority", "majority", "leader", "followers"}}
+	servers = targetClass{words: append(slices.Clone(nodes.words), "sentinels"), letters: "ns"}
+	parties = targetClass{letters: "ncs", words: []string{
 		"holder", "caller", "others", "clients", "nodes", "primary", "replicas", "minority", "majority",
-		"sentinels", cluster.Resource}}
+		"sentinels", "leader", "followers", cluster.Resource}}
 )
 
 // checkTarget checks a keyword or a numbered name. An error such as c3 with two clients would
@@ -57,6 +58,9 @@ func (d *decoder) checkTarget(path, name string, of targetClass, c stepScope) {
 	}
 	if !slices.Contains(of.words, name) {
 		all := slices.DeleteFunc(slices.Clone(of.words), func(word string) bool { return word == "sentinels" && c.witnesses == 0 })
+		if !c.hasLeader() {
+			all = slices.DeleteFunc(all, func(word string) bool { return word == "leader" || word == "followers" })
+		}
 		for i := range of.letters {
 			if n := most[of.letters[i]]; n > 0 {
 				all = append(all, span(of.letters[i], n))
@@ -80,6 +84,11 @@ func (c stepScope) replicates() bool {
 	return !slices.ContainsFunc(c.runsOn, func(t cluster.Topology) bool { return !t.Replicates() && t != cluster.RedisCluster })
 }
 
+// hasLeader reports whether the step runs only on etcd or ZooKeeper.
+func (c stepScope) hasLeader() bool {
+	return !slices.ContainsFunc(c.runsOn, func(t cluster.Topology) bool { return !t.HasLeader() })
+}
+
 // sharded reports whether the step runs only in a Redis Cluster.
 func (c stepScope) sharded() bool {
 	return !slices.ContainsFunc(c.runsOn, func(t cluster.Topology) bool { return t != cluster.RedisCluster })
@@ -88,7 +97,7 @@ func (c stepScope) sharded() bool {
 // checkFailover checks that the topology has a replica and supports the failover's mode.
 func (d *decoder) checkFailover(path string, f nemesis.Failover, c stepScope) {
 	switch {
-	case !c.replicates():
+	case !c.replicates() && !c.hasLeader():
 		d.fail(path, "a failover requires the replicated topology: add topologies: [replicated]")
 	case d.has(path+"/mode") && f.Mode != "kill" && !c.sharded():
 		d.fail(path+"/mode", "%s requires a Redis Cluster: add topologies: [cluster]", f.Mode)

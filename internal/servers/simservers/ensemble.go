@@ -1,11 +1,14 @@
 package simservers
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/servers/member"
@@ -34,27 +37,67 @@ func (c setup) startMember(s *server, seed int64) error {
 
 // bootEnsemble starts the servers, and runs them up to the epoch.
 func (c setup) bootEnsemble(n *network) (version string, err error) {
+	n.now += int64(c.rotation) * int64(time.Millisecond) // an old etcd seeds its election timeouts with the time
 	for _, s := range n.servers {
-		if err := c.startMember(s, int64(1+s.index)<<32); err != nil {
+		if err := c.startMember(s, int64(1+s.index)<<32+int64(c.rotation)); err != nil {
 			return "", err
 		}
 		n.runUntil(n.now + int64(startInterval))
 	}
 	n.runUntil(c.epoch)
+	if n.err != nil {
+		return "", n.err
+	}
+	if version, err = n.membersReady(c.topology); err != nil && n.err == nil {
+		return "", fmt.Errorf("%w: %w", errSlowBoot, err)
+	}
+	return version, n.err
+}
+
+// membersReady returns the version of the members if each of them has a leader.
+func (n *network) membersReady(t cluster.Topology) (version string, err error) {
 	for _, s := range n.servers {
-		if n.err != nil {
-			break
-		}
-		status, err := s.status(c.topology)
+		status, err := s.status(t)
 		if err == nil && !status.HasLeader {
 			err = errors.New("it has no leader")
 		}
-		if err != nil && n.err == nil {
-			return "", errors.Join(fmt.Errorf("%w: %s: %w", errSlowBoot, s.name, err), s.logTail())
+		if err != nil {
+			return "", errors.Join(fmt.Errorf("%s: %w", s.name, err), s.logTail())
 		}
 		version = status.Version
 	}
-	return version, n.err
+	return version, nil
+}
+
+func (n *network) leader(t cluster.Topology) (string, error) {
+	var names []string
+	for _, s := range n.servers {
+		names = append(names, s.name)
+	}
+	return member.Leader(names, func(name string) (member.Status, error) { return n.server(name).status(t) })
+}
+
+// Leader implements [cluster.Led].
+func (w *World) Leader(context.Context) (leader string, err error) {
+	err = w.try(func() (err error) {
+		leader, err = w.net.leader(w.cfg.Topology)
+		return err
+	})
+	return leader, err
+}
+
+// etcdBoots is the number of templates of an etcd cluster. A Go program seeds its runtime at startup, so
+// all copies of one would draw the same election timeouts. It has no common divisor with three or five members.
+const etcdBoots = 4
+
+// rotateNames renames the members of a new network, so that the seed decides which name the leader has.
+func (n *network) rotateNames(leader int, seed uint64) {
+	count := len(n.servers)
+	first := (leader + count - int(seed%uint64(count))) % count
+	n.servers = slices.Concat(n.servers[first:], n.servers[:first])
+	for i, s := range n.servers {
+		s.index, s.name = i, cluster.NodeName(i+1)
+	}
 }
 
 // status asks a member, past the network and in no time.

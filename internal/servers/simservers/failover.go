@@ -115,6 +115,10 @@ const recoveryLimit = 50*time.Second + redisadmin.TiltPeriod
 func (w *World) AwaitRecovery(sleep func(time.Duration) (ended bool)) error {
 	for start, first := time.Now(), true; ; first = false {
 		err := w.try(func() error {
+			if w.cfg.Ensemble != nil {
+				_, err := w.net.membersReady(w.cfg.Topology)
+				return err
+			}
 			ctx, d := context.Background(), w.admin
 			err := d.Recovered(ctx, w.cfg.Topology, w.primary.name)
 			for i := 0; err != nil && first && i < len(d.Sentinels); i++ {

@@ -62,6 +62,9 @@ func New(cfg simbackend.Config) (_ *World, err error) {
 	if c.topology == cluster.Sentinel && c.nodes > 1 {
 		c.rotation = int(cfg.Seed % uint64(c.nodes-1))
 	}
+	if c.topology == cluster.Etcd {
+		c.rotation = int(cfg.Seed % etcdBoots)
+	}
 	if cfg.Waiting == nil {
 		cfg.Waiting = func() error { return nil }
 	}
