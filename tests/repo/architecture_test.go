@@ -36,7 +36,7 @@ var roles = []role{
 	{"real servers", "cluster/process/... cluster/container cluster/programs resource", []string{"simulation"}},
 	{"judge", "internal/pipeline/judge/...", []string{"checks", "core"}},
 	{"reports", "reports/... store internal/view/... internal/soak", []string{"judge"}},
-	{"pipeline", "internal/pipeline/... campaign/... internal/app/... internal/servers/realservers risk/...", []string{"simulation", "reports"}},
+	{"pipeline", "internal/pipeline/... campaign/... internal/app/... internal/servers/realservers internal/servers/simpostgres risk/...", []string{"simulation", "reports"}},
 	{"front ends", ". cli cli/part internal/frontend/... serve inspect", []string{"pipeline"}},
 	{"assembly", "cmd/... cli/builtin cli/servers/... impl/catalogue harness campaign suite study playground", []string{"front ends", "locks", "real servers"}},
 	{"tests", "tests/... tools/... internal/testkit/... internal/cmd/... impl/internal/redistest cluster/programs/programtest", []string{"assembly"}},

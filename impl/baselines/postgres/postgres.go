@@ -60,6 +60,9 @@ const (
 	Database = "postgres"
 )
 
+// poolSize replaces pgx's default, which depends on the number of cores.
+const poolSize = 10
+
 // connect creates a pool for the environment's first node. It dials on first use.
 func connect(env impl.Env) (*pgxpool.Pool, error) {
 	node := env.Nodes[0]
@@ -68,6 +71,7 @@ func connect(env impl.Env) (*pgxpool.Pool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock %q of client %q: %w", env.Name, env.Client, err)
 	}
+	config.MaxConns = poolSize
 	config.ConnConfig.LookupFunc = func(_ context.Context, host string) ([]string, error) { return []string{host}, nil }
 	config.ConnConfig.DialFunc = func(ctx context.Context, _, address string) (net.Conn, error) {
 		return env.DialNode(ctx, address)

@@ -4,7 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"errors"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -39,8 +39,7 @@ type Row struct {
 	name string
 	ttl  time.Duration
 
-	mu    sync.Mutex
-	table bool // the table is known to exist
+	hasTable atomic.Bool // the table is known to exist
 }
 
 // New builds the lock on a row of a table on the environment's first node. It fails only if
@@ -89,17 +88,16 @@ func (l *Row) take(ctx context.Context, token string) (fence uint64, err error) 
 }
 
 // create creates the table if needed. A failure is definite, because no lock was requested.
+// Concurrent callers need no mutex, because the schema's own advisory lock orders them.
 func (l *Row) create(ctx context.Context) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.table {
+	if l.hasTable.Load() {
 		return nil
 	}
 	// Several statements at once are one transaction of the simple protocol.
 	if _, err := l.pool.Exec(ctx, schema, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return impl.ErrUnreachable.With("acquire", l.node, l.name, err)
 	}
-	l.table = true
+	l.hasTable.Store(true)
 	return nil
 }
 

@@ -37,6 +37,9 @@ type conn struct {
 	hungUp, shutDown bool // the server has closed its side, and this one has
 	gaveUp           bool // on an optional reply
 
+	// receive, if not nil, gets the replies at once, in the place of Read.
+	receive Receiver
+
 	inTransit           []byte // not delivered yet, or never if the client has gone
 	inbox               []byte // delivered
 	deliveredAt         time.Time
@@ -159,6 +162,10 @@ func (c *conn) poll(wait time.Duration) bool {
 
 // deliver schedules bytes, or the end of the connection, for an instant of their own.
 func (c *conn) deliver(b []byte, end bool) {
+	if c.receive != nil {
+		c.receive(b, end)
+		return
+	}
 	n := c.network
 	c.inTransit = append(c.inTransit, b...)
 	if c.closed || len(b) == 0 && !end {

@@ -27,6 +27,10 @@ type managed struct {
 	deadline time.Time
 	// shown is the time on the server's clock, and shownAt is the virtual time at which it was set.
 	shown, shownAt time.Time
+
+	// isStalled is true while the server's timers wait.
+	isStalled bool
+	skew      skew
 }
 
 // Manage makes a server of holdfast's own answer for the addresses that are [wire.Server.Managed]. The first
@@ -36,16 +40,22 @@ func (n *Network) Manage(server *database.Server) { n.managed.server = server }
 // dialManaged is called outside the simulation. It gets the virtual time.
 func (n *Network) dialManaged(now time.Time) (fd int, err error) {
 	m := &n.managed
-	if !m.isReset {
-		if err := m.server.Reset(n.ctx, now); err != nil {
-			return -1, err
-		}
-		m.isReset = true
+	if err := n.resetManaged(now); err != nil {
+		return -1, err
 	}
 	if fd, err = dial("unix", m.server.Socket()); err != nil {
 		return -1, cmp.Or(m.server.Err(), fmt.Errorf("connect to %s: %w", m.server.Title(), err))
 	}
 	return fd, nil
+}
+
+// resetManaged resets the server once in a run. It is called outside the simulation, and gets the virtual time.
+func (n *Network) resetManaged(now time.Time) (err error) {
+	if m := &n.managed; !m.isReset {
+		err = m.server.Reset(n.ctx, now)
+		m.isReset = err == nil
+	}
+	return err
 }
 
 // finishManaged ends a run's use of the managed server. The timer has ended with the simulation.
@@ -81,6 +91,7 @@ func (n *Network) setManagedClock() {
 	m := &n.managed
 	m.shown, m.shownAt = n.clock.Tick(time.Now()), time.Now()
 	m.server.SetTime(m.shown)
+	m.server.SetSkew(m.skew.at(m.shownAt))
 }
 
 // session returns the connection's session. It is gone for another server, and until the login is over.
@@ -189,18 +200,29 @@ func (n *Network) fireTimers() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.managed.timer = nil
-	n.setManagedClock()
-	if c, deadline := n.nextDeadline(); c != nil && !deadline.After(n.managed.shown) {
-		n.managed.deadline = time.Time{}
-		c.session().Expire()
-		c.awaitRest()
-		if c.busy() {
-			c.await()
-		} else {
-			c.endIfGone()
-		}
+	if n.closed || n.managed.isStalled {
+		return
 	}
+	n.expireFirst()
 	n.settle()
+}
+
+// expireFirst is the part of [Network.fireTimers] that concerns one session. It reports whether a timer was due.
+func (n *Network) expireFirst() bool {
+	n.setManagedClock()
+	c, deadline := n.nextDeadline()
+	if c == nil || deadline.After(n.managed.shown) {
+		return false
+	}
+	n.managed.deadline = time.Time{}
+	c.session().Expire()
+	c.awaitRest()
+	if c.busy() {
+		c.await()
+	} else {
+		c.endIfGone()
+	}
+	return true
 }
 
 // endTerminated ends the idle connections that another session has ended, and reports whether there were any.

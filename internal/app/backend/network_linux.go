@@ -88,24 +88,30 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	if i < 0 {
 		return nil, "", nil
 	}
+	c, err := n.open(n.servers[i], nil)
+	return c, n.servers[i].Protocol, err
+}
+
+// open returns a new connection to a server. receive may be nil.
+func (n *Network) open(s Server, receive Receiver) (_ net.Conn, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.closed {
-		return nil, n.servers[i].Protocol, net.ErrClosed
+		return nil, net.ErrClosed
 	}
-	n.noteRedial(n.servers[i])
-	c := &conn{network: n, server: n.servers[i], arrived: make(chan struct{}, 1)}
+	n.noteRedial(s)
+	c := &conn{network: n, server: s, receive: receive, arrived: make(chan struct{}, 1)}
 	c.protocol = wire.Lookup(c.server.Protocol)
 	c.framer, c.login = n.newFramer(c.server), c.protocol.NewLogin(c.server.Password, n.keys)
 	if !c.server.Managed {
 		n.clock.attach(c.server, c.framer)
 	}
 	if c.fd, err = n.connect(c.server); err != nil {
-		return nil, c.server.Protocol, err
+		return nil, err
 	}
 	n.conns = append(n.conns, c)
 	n.settle()
-	return c, c.server.Protocol, nil
+	return c, nil
 }
 
 // cannotFollow fails the run because of what a framer cannot follow.

@@ -132,7 +132,7 @@ SET autocommit = 1, completion_type = 0, wait_timeout = 31536000, lock_wait_time
 SET SESSION TRANSACTION ISOLATION LEVEL `
 
 func (m *mysql) start(ctx context.Context) (err error) {
-	m.kill()
+	m.Stop()
 	// MariaDB may map its log into memory, and then changes it without a new modification time.
 	if err := os.RemoveAll(filepath.Join(m.dir, "ib_logfile0")); err != nil {
 		return err

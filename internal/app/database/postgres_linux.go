@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -65,15 +66,21 @@ type postgres struct {
 
 func (p *postgres) reset(ctx context.Context) error {
 	p.roles = map[string]bool{superuser: true}
+	return p.restart(ctx, p.arguments(), postgresEnvironment, p.isReady)
+}
+
+// Under a user ID without an account, dblink would fail without PGUSER before its connection is refused and recorded.
+var postgresEnvironment = []string{"PGUSER=" + superuser}
+
+func (p *postgres) arguments() []string {
 	args := []string{"-D", p.dir}
-	for _, setting := range postgresSettings {
+	for _, setting := range slices.Concat(postgresSettings, p.template.Settings) {
 		args = append(args, "-c", setting)
 	}
 	if p.template.Release >= 18 {
 		args = append(args, "-c", "io_method=sync")
 	}
-	// Under a user ID without an account, dblink would otherwise fail before its connection is refused and recorded.
-	return p.restart(ctx, args, []string{"PGUSER=" + superuser}, p.isReady)
+	return args
 }
 
 // isReady reads the status in the postmaster's file, as pg_ctl does. A connection would use up a session's ID.

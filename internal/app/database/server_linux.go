@@ -108,6 +108,9 @@ func memoryFile(content []byte) (*os.File, error) {
 	return f, nil
 }
 
+// SetSeed changes the seed of the server's random numbers, from the next reset on.
+func (s *Server) SetSeed(seed uint64) { s.seed = seed }
+
 // Title returns the name of the server in messages.
 func (s *Server) Title() string { return s.template.Title() }
 
@@ -123,7 +126,7 @@ func (s *Server) Reset(ctx context.Context, now time.Time) error {
 	defer cancel()
 	s.SetTime(now)
 	if err := s.engine.reset(ctx); err != nil {
-		s.kill()
+		s.Stop()
 		return fmt.Errorf("start %s: %w", s.Title(), err)
 	}
 	return nil
@@ -131,13 +134,18 @@ func (s *Server) Reset(ctx context.Context, now time.Time) error {
 
 // restart starts a new process on restored files, and calls isReady until that reports true or fails.
 func (s *Server) restart(ctx context.Context, args, env []string, isReady func() (bool, error)) error {
-	s.kill()
+	s.Stop()
 	if err := s.restore(s.template.Data, s.dir); err != nil {
 		return fmt.Errorf("restore its data: %w", err)
 	}
 	now := s.shared.now.Load()
 	*s.shared = shared{seed: s.seed}
 	s.shared.now.Store(now)
+	return s.start(ctx, args, env, isReady)
+}
+
+// start starts a new process on the files as they are.
+func (s *Server) start(ctx context.Context, args, env []string, isReady func() (bool, error)) error {
 	log, err := os.Create(s.logFile())
 	if err != nil {
 		return err
@@ -207,8 +215,8 @@ func lastErrors(output string) string {
 	return strings.Join(lines[max(len(lines)-3, 0):], "; ")
 }
 
-// kill ends the server without writing its buffers.
-func (s *Server) kill() {
+// Stop ends the server without writing its buffers.
+func (s *Server) Stop() {
 	s.engine.disconnect()
 	if s.process != nil {
 		_ = s.process.Process.Signal(s.template.product().quit) // it may have exited
@@ -277,6 +285,6 @@ func (s *Server) Save(ctx context.Context) (_ *Template, remarks []string, err e
 
 // Close ends the server, and removes its data.
 func (s *Server) Close() error {
-	s.kill()
+	s.Stop()
 	return errors.Join(os.RemoveAll(s.dir), s.shared.unmap(), s.memory.Close(), s.library.Close())
 }

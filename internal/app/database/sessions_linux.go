@@ -13,7 +13,7 @@ import (
 // shared is the memory that the server's library also maps. adapter/virtual/library/database/shared.h describes the
 // fields.
 type shared struct {
-	now             atomic.Int64
+	now, skew       atomic.Int64
 	seed            uint64
 	loaded, started atomic.Uint32
 	refused         [256]byte
@@ -51,6 +51,10 @@ func (s *shared) unmap() error { return unix.MunmapPtr(unsafe.Pointer(s), unsafe
 
 // SetTime sets the server's clock, which is frozen until the next call.
 func (s *Server) SetTime(now time.Time) { s.shared.now.Store(now.UnixMicro()) }
+
+// SetSkew puts the wall clock of a PostgreSQL server ahead of the time that was set. As with the timers of a kernel,
+// the deadlines of sessions are not affected.
+func (s *Server) SetSkew(ahead time.Duration) { s.shared.skew.Store(ahead.Microseconds()) }
 
 // State is what a session is doing.
 type State uint32

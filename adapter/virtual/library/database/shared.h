@@ -26,6 +26,7 @@ struct session {
 
 struct shared {
 	_Atomic int64_t now;
+	_Atomic int64_t skew; // how far PostgreSQL's wall clock is ahead of now, which its timers follow
 	uint64_t seed;
 	_Atomic uint32_t loaded, started;
 	char refused[256]; // the first address that a session has tried to reach

@@ -38,14 +38,15 @@ __attribute__((constructor)) static void attach(void) {
 
 int gettimeofday(struct timeval *restrict t, void *restrict zone) {
 	if (!shared) return syscall(SYS_gettimeofday, t, zone);
-	int64_t now = shared->now;
+	int64_t now = shared->now + shared->skew;
 	*t = (struct timeval){now / MICROS, now % MICROS};
 	return 0;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (!self) return syscall(SYS_clock_gettime, clock, t);
-	int64_t now = shared->now;
+	int is_wall_clock = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+	int64_t now = shared->now + (is_wall_clock ? shared->skew : 0);
 	*t = (struct timespec){now / MICROS, now % MICROS * 1000};
 	return 0;
 }
