@@ -147,11 +147,7 @@ type advisoryLease struct {
 // watch pings the connection periodically.
 func (s *advisoryLease) watch(ctx context.Context) {
 	for wait.For(ctx, s.lock.every) == nil {
-		// Not ctx: canceling a ping would break the connection that Release needs.
-		bounded, cancel := context.WithTimeout(context.Background(), s.lock.every)
-		err := s.conn.Ping(bounded)
-		cancel()
-		if err != nil {
+		if s.ping() != nil {
 			s.lose()
 			return
 		}
@@ -159,6 +155,17 @@ func (s *advisoryLease) watch(ctx context.Context) {
 	if s.lock.closing.Err() != nil {
 		s.lose()
 	}
+}
+
+// ping makes one round trip. Its timeout counts from the end of the write, so that a pause of the client before the
+// write does not pass for a silent server. That write cannot block: all earlier requests have been answered.
+func (s *advisoryLease) ping() error {
+	// Not the watch's context: canceling a ping would break the connection that Release needs.
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	reply := s.conn.Conn().PgConn().Exec(ctx, "-- ping")
+	defer time.AfterFunc(s.lock.every, cancel).Stop()
+	return reply.Close()
 }
 
 // lose reports the loss, and closes the connection so that the server frees the lock too.

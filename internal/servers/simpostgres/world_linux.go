@@ -72,6 +72,9 @@ func (w *world) do(f func() error) error {
 // Nodes implements [cluster.Cluster].
 func (*world) Nodes() []string { return []string{nodeName} }
 
+// PrimaryNode implements [cluster.Promoter]. The only node is responsible for every lock.
+func (*world) PrimaryNode() string { return nodeName }
+
 // Abilities implements [cluster.Cluster].
 func (*world) Abilities() []cluster.Ability { return abilities() }
 
