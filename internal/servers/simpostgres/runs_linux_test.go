@@ -1,0 +1,103 @@
+//go:build integration || long
+
+package simpostgres_test
+
+import (
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/usage"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+const row, advisory = "postgres", "postgres-advisory"
+
+func run(t testing.TB, scenario, lock string, seed uint64) reports.Run {
+	t.Helper()
+	needs.Programs(t, "cc")
+	needs.Met(t, provider.Available())
+	r, _ := campaign.Play(t.Context(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: seed}, "")
+	if r.Error != "" {
+		t.Fatalf("%s: %s", r.Repeat, r.Error)
+	}
+	return r
+}
+
+// Between two runs of a pair come those of all other pairs, and the number of cores alternates.
+func TestOneSeedGivesOneHistory(t *testing.T) {
+	pairs := []struct {
+		scenario, lock string
+		seed           uint64
+		want           checker.Verdict
+	}{
+		{"server-clock-jump", row, 1, checker.Violation},
+		{"crash-restart-keep", advisory, 2, checker.Violation},
+		{"kleppmann-gc-pause", row, 3, checker.Violation},
+		{"server-killed", row, 4, checker.Pass},
+		{"threads-at-once", row, 5, checker.Pass},
+		{"node-stall", advisory, 6, checker.Pass},
+		{"holder-dies", advisory, 7, checker.Pass},
+		{"random-faults", advisory, 8, checker.Violation},
+	}
+	repeats := 10
+	if !needs.Long() {
+		pairs, repeats = pairs[:2], 2
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	first := make([]string, len(pairs))
+	for round := range repeats {
+		runtime.GOMAXPROCS([]int{1, 4}[round%2])
+		for i, p := range pairs {
+			r := run(t, p.scenario, p.lock, p.seed)
+			if round == 0 {
+				first[i] = r.HistorySHA256
+			}
+			if r.Verdict != p.want || r.HistorySHA256 != first[i] || first[i] == "" {
+				t.Errorf("%s: run %d gives %s and the history %q, want %s and %q",
+					r.Repeat, round+1, r.Verdict, r.HistorySHA256, p.want, first[i])
+			}
+		}
+	}
+}
+
+// On processes a pause stops the lock's timers too, so no ping times out.
+func TestAPausedHolderKeepsItsAdvisoryLock(t *testing.T) {
+	if r := run(t, "kleppmann-gc-pause", advisory, 1); r.Verdict == checker.Violation || r.Ops == 0 {
+		t.Errorf("%s gives %s after %d operations", r.Repeat, r.Outcome, r.Ops)
+	}
+}
+
+func TestThreadsCreateTheTableAtOnce(t *testing.T) {
+	if r := run(t, "threads-at-once", row, 1); r.Verdict != checker.Pass {
+		t.Errorf("%s gives %s: %+v", r.Repeat, r.Verdict, r.Checks[0])
+	}
+}
+
+func TestAFaultThatTheWorldLacksGivesUnknown(t *testing.T) {
+	r := run(t, "lock-key-deleted", row, 1)
+	if r.Verdict != checker.Unknown || !strings.Contains(r.Checks[0].Reason, "cannot do: flush") {
+		t.Errorf("%s gives %s: %+v", r.Repeat, r.Verdict, r.Checks[0])
+	}
+}
+
+// BenchmarkRun measures whole runs, with all checks and with the processes of the server.
+func BenchmarkRun(b *testing.B) {
+	for _, lock := range []string{row, advisory} {
+		for _, scenario := range []string{"kleppmann-gc-pause", "server-killed", "random-faults"} {
+			b.Run(lock+"/"+scenario, func(b *testing.B) {
+				run(b, "server-killed", lock, 0) // it creates the database
+				start, seed := usage.CPU(), uint64(0)
+				for b.Loop() {
+					seed++
+					run(b, scenario, lock, seed)
+				}
+				b.ReportMetric((usage.CPU()-start).Seconds()/float64(b.N), "cpu-s/op")
+			})
+		}
+	}
+}
