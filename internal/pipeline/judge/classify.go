@@ -163,12 +163,26 @@ func (e *evidence) investigate(check string, found *checker.Found) violation {
 		}
 	}
 	v.Threads = v.Threads || v.Kind == checker.NeverThere && e.besideThread[v.Roles.Event(checker.RoleHolder)]
-	if v.ClientClock {
-		_, last := e.Span(found)
-		began := e.History.Events[v.Roles[checker.RoleFault]].T
-		v.ClientClock = !v.servers.Implicates() && e.WrongClock(began, max(began, last)) != nil
-	}
+	v.ClientClock = v.ClientClock && v.followsFromClientClock()
 	return v
+}
+
+// leastTimestamp is less than any time of day in seconds since 1970, and more than a counter reaches in a run.
+const leastTimestamp = 1e8
+
+// followsFromClientClock reports whether a client's clock that was wrong at the time accounts for the violation. A
+// token depends on a clock only if it is a time. Among random faults, a wrong clock is there too often to prove anything.
+func (v violation) followsFromClientClock() bool {
+	_, last := v.Span(v.Found)
+	began := v.History.Events[v.Roles[checker.RoleFault]].T
+	switch {
+	case v.servers.Implicates() || v.WrongClock(began, max(began, last)) == nil:
+		return false
+	case v.check == checks.Fencing:
+		isTime := func(a *facts.Acquisition) bool { return a.Fence != nil && *a.Fence >= leastTimestamp }
+		return slices.ContainsFunc(v.parties, isTime)
+	}
+	return v.History.Header.Random == ""
 }
 
 func (e *evidence) noteOverlap(v violation) {

@@ -190,3 +190,15 @@ func TestAnEffectThatOutlastsItsAcquisition(t *testing.T) {
 		}
 	}
 }
+
+// Each client counts on its own nodes, so the tokens go wrong whatever its clock shows.
+func TestAClientsClockDoesNotExplainACounter(t *testing.T) {
+	const faults = "{when: {at: 0}, client-clock: {client: c2, jump: 0.1ttl}}, " +
+		"{when: {at: 0}, cut: {from: [c1], to: [n3, n4, n5], mode: reset}, for: 0.001ttl}, " +
+		"{when: {at: 0}, cut: {from: [c1], to: [n4, n5], mode: reset}}, " +
+		"{when: {at: 0}, cut: {from: [c2], to: [n1, n2], mode: reset}}"
+	run, _ := simulate(t, "redlock+fence", "workload: {hold: 0.1ttl}\nlength: 2ttl\n"+fiveNodes, faults)
+	if v := firstOf(t, run.Checks, checks.Fencing); v.ClientClock || strings.Contains(v.Title, "clock") {
+		t.Errorf("the title is %q", v.Title)
+	}
+}
