@@ -10,20 +10,21 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 // ComparisonSeeds is how many runs of each case the committed page has.
 const ComparisonSeeds = 5
 
-// Comparison injects the same faults into Redis topologies and their usual alternatives, on real
-// local servers, and writes the page. The runs are not deterministic, so every conclusion in the text
-// is computed from them.
+// Comparison injects the same faults into Redis topologies and their usual alternatives, and writes the page. The
+// faults run in virtual time. Only the speed is measured on local servers in real time. Every conclusion in the text
+// is computed from the runs.
 func Comparison(ctx context.Context, w io.Writer, o Options) error {
-	o.Gaps, o.Parallel = true, parallelOnReal
+	o.Gaps, o.Parallel = true, 1 // runs that measure speed would disturb each other
 	var cases, fast []Case
 	for _, s := range systems() {
-		for _, t := range append(faultCases(), guarded, apart) {
+		for _, t := range append(faultCases(), guarded, apart, random) {
 			if c, _ := s.caseFor(t); c.Scenario != "" {
 				cases = append(cases, c)
 			}
@@ -31,22 +32,22 @@ func Comparison(ctx context.Context, w io.Writer, o Options) error {
 		c, _ := s.caseFor(speed)
 		fast = append(fast, c)
 	}
-	planned := o.Planned
-	if planned != nil {
-		planned(distinct(cases)*o.Seeds + len(fast)*speedSeeds)
+	if o.Planned != nil {
+		o.Planned(distinct(cases)*o.Seeds + len(fast)*speedSeeds + len(systems()))
 	}
-	o.Planned = nil
-	book, err := Gather(ctx, cases, o)
-	if err != nil {
+	c := comparison{page: &page{}, seeds: o.Seeds, answers: map[string]*bounds.Result{}, notRun: map[note][]string{}}
+	var err error
+	o.Planned, o.Seeds = nil, speedSeeds
+	if c.quick, err = Gather(ctx, fast, o); err != nil {
 		return err
 	}
-	// Measure speed one run at a time, or the runs would disturb each other.
-	o.Parallel, o.Seeds = 1, speedSeeds
-	quick, err := Gather(ctx, fast, o)
-	if err != nil {
+	o.Seeds = c.seeds
+	if c.book, err = Gather(ctx, cases, o); err != nil {
 		return err
 	}
-	c := comparison{page: &page{}, book: book, quick: quick, seeds: len(book[cases[0]].Runs), notRun: map[note][]string{}}
+	if err := c.searchBounds(ctx, o.Done); err != nil {
+		return err
+	}
 	c.write()
 	if _, err := io.WriteString(w, strings.TrimRight(c.page.b.String(), "\n")+"\n"); err != nil {
 		return fmt.Errorf("write the page: %w", err)
@@ -67,6 +68,8 @@ type comparison struct {
 	*page
 	book, quick Book
 	seeds       int
+	// answers has the result of each system's search within bounds, by its name.
+	answers map[string]*bounds.Result
 	// notes explain why faults were not run, in page order.
 	notes  []note
 	notRun map[note][]string
@@ -78,8 +81,11 @@ type note struct{ system, reason string }
 func (c *comparison) write() {
 	c.b.WriteString("<!-- Written by holdfast study comparison. Change study/comparison*.go and run it again. -->\n\n")
 	c.heading(1, "Redis locks compared with the alternatives")
-	c.text("The same faults, injected into real servers on one machine, against a Redis lock in each of its topologies and against the commonly recommended alternatives.")
+	c.text("The same bounds and the same faults, for a Redis lock in each of its topologies and for the commonly " +
+		"recommended alternatives.")
 	c.choices()
+	c.withinBounds()
+	c.underRandomFaults()
 	c.methodSection()
 	c.outcomes()
 	c.fences()
@@ -140,11 +146,12 @@ func (c *comparison) quickest() time.Duration {
 
 func (c *comparison) methodSection() {
 	c.heading(2, "Method")
-	c.text(fmt.Sprintf("The runs use real servers, one process per client and a proxy on every link. The TTL is %v, or longer where an election "+
-		"must fit into the lease. Each case was run %s. An outcome seen in every run is still not certain: the 95 percent Wilson "+
-		"confidence interval of its rate is %s, and that of an outcome never seen is %s. Each fault is injected at the worst "+
-		"moment. **The rates do not estimate how often this happens in production.**",
-		comparisonTTL, times(c.seeds), reports.RateOf(c.seeds, c.seeds).Interval(), reports.RateOf(0, c.seeds).Interval()))
+	c.text(fmt.Sprintf("The faults run in virtual time, with a TTL of 10 s. Sentinel, Redis Cluster, etcd, ZooKeeper and "+
+		"PostgreSQL are [their real servers](../explanation/virtual-servers.md), and the other rows use the simulated "+
+		"Redis. Each case below was run %s. An outcome seen in every run is still not certain: the 95 percent Wilson "+
+		"confidence interval of its rate is %s, and that of an outcome never seen is %s. Each fault is injected at the "+
+		"worst moment. **The rates do not estimate how often this happens in production.**",
+		times(c.seeds), reports.RateOf(c.seeds, c.seeds).Interval(), reports.RateOf(0, c.seeds).Interval()))
 	var items []string
 	for _, s := range systems() {
 		items = append(items, fmt.Sprintf("**%s** (`%s`): %s.", s.Name, s.Lock, s.About))
@@ -219,14 +226,19 @@ func (c *comparison) cell(s system, t faultCase, show func(*Evidence) string) st
 	if e := c.evidence(s, t); e != nil {
 		return show(e)
 	}
-	n := note{s.Name, c.absenceReason(s, t)}
-	if !slices.Contains(c.notRun[n], t.Name) {
+	c.addNote(s, t.Name, c.absenceReason(s, t))
+	return "-"
+}
+
+// addNote records why a system was not tested in some way.
+func (c *comparison) addNote(s system, test, reason string) {
+	n := note{s.Name, reason}
+	if !slices.Contains(c.notRun[n], test) {
 		if c.notRun[n] == nil {
 			c.notes = append(c.notes, n)
 		}
-		c.notRun[n] = append(c.notRun[n], t.Name)
+		c.notRun[n] = append(c.notRun[n], test)
 	}
-	return "-"
 }
 
 func (c *comparison) outcomes() {
@@ -316,12 +328,15 @@ func (c *comparison) availability() {
 
 func (c *comparison) speedSection() {
 	c.heading(2, "Speed without faults")
-	c.text("A single client acquires, reads, writes and releases as fast as it can, through the proxies. The systems are measured " +
-		"one after another on the same machine. The proxies and the recording add the same overhead to each, so use the figures to compare rows, not for capacity planning.")
+	c.text("A single client acquires, reads, writes and releases as fast as it can, in real time and through a proxy. " +
+		"The systems are measured one after another on the same machine. The proxy and the recording add the same " +
+		"overhead to each, so use the figures to compare rows, not for capacity planning.")
 	var rows [][]string
 	for _, s := range systems() {
 		e := c.speedOf(s)
 		if e == nil {
+			key, _ := s.caseFor(speed)
+			c.addNote(s, speed.Name, c.quick[key].Absent)
 			rows = append(rows, []string{s.Name, "-", "-", "-"})
 			continue
 		}
@@ -349,6 +364,7 @@ func (c *comparison) reproductionSection() {
 	c.heading(2, "Reproducing the results")
 	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out docs/findings/comparison.md", c.seeds))
 	key, _ := systems()[1].caseFor(faultCases()[0])
-	c.text("A single run, with its timeline:")
-	c.block("sh", runs.Repeat(key.Job(1)))
+	c.text("A single run with its timeline, and the first two questions for one system:")
+	c.block("sh", runs.Repeat(key.Job(1)), "holdfast explore etcd --within example --quick",
+		"holdfast run random-faults --lock etcd")
 }

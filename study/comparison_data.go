@@ -21,38 +21,34 @@ type system struct {
 type faultCase struct {
 	Name, About string
 	Scenario    string
-	// OwnTTL selects the topology's default TTL, because a second grant proves nothing unless the
-	// election fits into the lease.
-	OwnTTL bool
 }
 
 // The names of the faults in the tables, and the parameters of the runs.
 const (
-	holderPaused   = "holder paused"
-	pausedGuarded  = "holder paused, guarded"
-	writeLate      = "late write"
-	holderCut      = "holder cut off"
-	serverStalls   = "server stalls"
-	serverDies     = "server dies"
-	serverForgets  = "server forgets"
-	serverClock    = "server's clock jumps"
-	clientsApart   = "clients reach different nodes"
-	speedOf        = "speed"
-	speedScenario  = "speed"
-	comparisonTTL  = 3 * time.Second
-	speedTTL       = 100 * time.Second
-	speedSeeds     = 3
-	parallelOnReal = 3
+	holderPaused  = "holder paused"
+	pausedGuarded = "holder paused, guarded"
+	writeLate     = "late write"
+	holderCut     = "holder cut off"
+	serverStalls  = "server stalls"
+	serverDies    = "server dies"
+	serverForgets = "server forgets"
+	serverClock   = "server's clock jumps"
+	clientsApart  = "clients reach different nodes"
+	speedOf       = "speed"
+	speedScenario = "speed"
+	withinBounds  = "the same bounds"
+	speedTTL      = 100 * time.Second
+	speedSeeds    = 3
 )
 
 func faultCases() []faultCase {
 	return []faultCase{
-		{Name: holderPaused, Scenario: "kleppmann-gc-pause", About: "the holder is paused for 1.5 TTL just before it writes (SIGSTOP)"},
+		{Name: holderPaused, Scenario: "kleppmann-gc-pause", About: "the holder is paused for 1.5 TTL just before it writes"},
 		{Name: writeLate, Scenario: "delayed-write", About: "the holder's write is delayed by 1.2 TTL, while the holder times out and releases"},
 		{Name: holderCut, Scenario: "partition-holder", About: "the holder is cut off from all servers for 2 TTL, and works for 1.5"},
-		{Name: serverStalls, Scenario: "node-stall", About: "the first server is paused for half a TTL (SIGSTOP)"},
+		{Name: serverStalls, Scenario: "node-stall", About: "the first server is paused for half a TTL"},
 		{Name: serverDies, Scenario: "server-killed", About: "the server responsible for the lock is killed, and restarts after a TTL with its data"},
-		{Name: serverForgets, Scenario: "crash-restart-amnesia", OwnTTL: true,
+		{Name: serverForgets, Scenario: "crash-restart-amnesia",
 			About: "an acknowledged grant is lost: its server restarts empty, or crashes before replicating the grant"},
 		{Name: serverClock, Scenario: "server-clock-jump", About: "the clock of the server responsible for the lock jumps forward by two TTLs"},
 	}
@@ -60,9 +56,6 @@ func faultCases() []faultCase {
 
 // durable is why an acknowledged grant cannot be lost with one server.
 const durable = "a grant is acknowledged only after a majority has written it to disk"
-
-// frozen is why a clock jump was not tested.
-const frozen = "holdfast cannot move the clock of this server"
 
 // systems returns the rows of the tables. All locks but the last issue fencing tokens.
 func systems() []system {
@@ -75,9 +68,9 @@ func systems() []system {
 		{Name: "Redlock", Lock: "redlock+fence", Topology: cluster.Independent, About: "Redlock on five independent Redis servers; the fencing token is the highest counter among the nodes that granted",
 			Instead: map[string]string{serverClock: "kleppmann-clock-jump"}},
 		{Name: "etcd", Lock: "etcd", About: "client v3's concurrency.Mutex on three servers; the fencing token is the revision",
-			Instead: map[string]string{serverForgets: "", serverClock: ""}, Absent: map[string]string{serverForgets: durable, serverClock: frozen}},
+			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: durable}},
 		{Name: "ZooKeeper", Lock: "zookeeper", About: "the sequential ephemeral recipe on three servers; the fencing token is the czxid",
-			Instead: map[string]string{serverForgets: "", serverClock: ""}, Absent: map[string]string{serverForgets: durable, serverClock: frozen}},
+			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: durable}},
 		{Name: "PostgreSQL row", Lock: "postgres", About: "a row with an expiry, acquired by one conditional UPDATE; the fencing token is a counter in the row",
 			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: "a grant is acknowledged only after it is written to disk"}},
 		{Name: "PostgreSQL advisory lock", Lock: "postgres-advisory", About: "pg_advisory_lock: held by a connection, with no TTL and no fencing token",
@@ -95,6 +88,9 @@ var apart = faultCase{Name: clientsApart, Scenario: "redlock-fence", About: "thr
 // guarded is the pause, with a resource that refuses older fences.
 var guarded = faultCase{Name: pausedGuarded, Scenario: "kleppmann-fencing"}
 
+// random is every family of faults at once.
+var random = faultCase{Name: "random faults", Scenario: "random-faults"}
+
 // speed is a single client without faults.
 var speed = faultCase{Name: speedOf, Scenario: speedScenario}
 
@@ -103,18 +99,15 @@ func (s system) caseFor(t faultCase) (Case, string) {
 	if t.Name == clientsApart && s.Topology != cluster.Independent {
 		return Case{}, "there is a single token counter"
 	}
-	c := Case{World: cluster.Process, Lock: s.Lock, Topology: s.Topology, Scenario: t.Scenario, TTL: comparisonTTL}
+	c := Case{Lock: s.Lock, Topology: s.Topology, Scenario: t.Scenario}
 	if name, ok := s.Instead[t.Name]; ok {
 		if name == "" {
 			return Case{}, s.Absent[t.Name]
 		}
 		c.Scenario = name
 	}
-	switch {
-	case t.Name == speedOf:
-		c.TTL = speedTTL
-	case t.OwnTTL && c.Scenario != t.Scenario:
-		c.TTL = 0
+	if t.Name == speedOf {
+		c.World, c.TTL = cluster.Process, speedTTL
 	}
 	return c, ""
 }

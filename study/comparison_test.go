@@ -20,7 +20,7 @@ import (
 // Every case exists, so its replay command works, and every skipped fault has a reason.
 func TestComparisonCasesExist(t *testing.T) {
 	for _, s := range systems() {
-		for _, x := range append(faultCases(), guarded, apart, speed) {
+		for _, x := range append(faultCases(), guarded, apart, random, speed) {
 			c, reason := s.caseFor(x)
 			if c.Scenario == "" {
 				if reason == "" {
@@ -44,7 +44,7 @@ func TestComparisonCasesExist(t *testing.T) {
 }
 
 func known(name string) bool {
-	for _, x := range append(faultCases(), guarded, apart, speed) {
+	for _, x := range append(faultCases(), guarded, apart, random, speed) {
 		if x.Name == name {
 			return true
 		}
@@ -70,8 +70,11 @@ func TestComparisonFollowsItsRuns(t *testing.T) {
 		"| one Redis | **two holders**, **lost write** | **lost write** | **two holders**, **lost write** | holds | holds | **two holders**, **lost write** | **two holders**, **lost write** |",
 		"| one Redis | 2 of 2 | 0 of 2 | server forgets |",
 		"| Redlock | 2 of 2 | 0 of 2 | server forgets, server's clock jumps, clients reach different nodes |",
-		"- Redis with Sentinel, holder paused, late write, holder cut off, ",
-		"holdfast run kleppmann-gc-pause --lock basic+fence --on process --topology sentinel --seed 1 --ttl 3s",
+		"| one Redis | **yes**: pause and clock-step | none found | 2.9",
+		"| Redlock | **yes**: pause and clock-step | **yes**: pause and clock-step | 2.8",
+		"- **one Redis**: ",
+		"- Redis with Sentinel, the same bounds, random faults, holder paused, late write, ",
+		"holdfast run kleppmann-gc-pause --lock basic+fence --topology sentinel --seed 1",
 	} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, page.String())
@@ -90,6 +93,11 @@ func TestTheCommittedComparisonHasEveryRow(t *testing.T) {
 	for _, s := range systems() {
 		if !strings.Contains(page, "\n| "+s.Name+" | ") || !strings.Contains(page, "**"+s.Name+"** (`"+s.Lock+"`)") {
 			t.Errorf("%s is missing: run holdfast study comparison --out docs/findings/comparison.md", s.Name)
+		}
+	}
+	for _, heading := range []string{"## The same bounds", "## The same random faults"} {
+		if !strings.Contains(page, heading) {
+			t.Errorf("%q is missing: run holdfast study comparison --out docs/findings/comparison.md", heading)
 		}
 	}
 	for _, x := range faultCases() {

@@ -60,7 +60,7 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 		return nil, fmt.Errorf("the replay did not finish: %w", cmp.Or(r.Err, errors.New(r.Skipped)))
 	}
 	o := &origins{during: callsDuring(want.Events), methods: map[string]callStack{}}
-	if lock.File != "" {
+	if lock.File != "" || lock.Prepare != nil { // it runs in a process of its own
 		o.senders, o.silent = reportedStacks(r.Stacks), "the adapter has reported no stack for this command."
 		o.stacks = o.senders
 	} else {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 )
 
@@ -137,6 +138,11 @@ func (s *schedule) sourceOfCall(o *origins, c lockCall) *checker.Source {
 		return o.ofCommand(label, s.decisive(known))
 	}
 	note := fmt.Sprintf("No command of this %s reached a node.", c.name)
+	noCommand := "the " + c.name + " has no command with a line."
+	if store := s.History.Header.Topology; cluster.Topology(store).Store() {
+		noCommand = "holdfast does not read the requests of " + store + "."
+		note = "That is the line of the method: " + noCommand
+	}
 	if len(sent) > 0 {
 		note = "Its commands have no line: " + o.whyNot(sent[0])
 	}
@@ -148,7 +154,7 @@ func (s *schedule) sourceOfCall(o *origins, c lockCall) *checker.Source {
 	if method := o.methods[c.name]; method != nil {
 		return &checker.Source{Label: label, Calls: method.strings(), Note: note}
 	}
-	return &checker.Source{Note: noLine + "the " + c.name + " has no command with a line."}
+	return &checker.Source{Note: noLine + noCommand}
 }
 
 // decisive returns the command that the violation names, or else the last that set a key, or else the

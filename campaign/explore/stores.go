@@ -2,6 +2,7 @@ package explore
 
 import (
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
@@ -17,6 +18,10 @@ const waiting = "waiting"
 
 // joinTime is the time from an acquire's invocation to that point, in TTLs.
 const joinTime = 0.05
+
+// lostProposal is added to the liveness bound of an ensemble. etcd fails a request that a deposed leader has dropped
+// only after 5 s and two election timeouts, and no client can know that sooner.
+const lostProposal = 7 * time.Second
 
 var allNodes = []string{"nodes"}
 

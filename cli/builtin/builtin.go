@@ -23,7 +23,7 @@ func Locks() *part.Catalogue {
 func studies() []part.Study {
 	return []part.Study{
 		{Name: "redlock", About: "tests the claims made in the Redlock debate, and the effect of violating each assumption", Seeds: study.RedlockSeeds, Write: writer(study.Redlock)},
-		{Name: "comparison", About: "compares Redis topologies with etcd, ZooKeeper and PostgreSQL, on real local servers", Seeds: 1, Usual: study.ComparisonSeeds, Write: writer(study.Comparison)},
+		{Name: "comparison", About: "asks the same questions of Redis's topologies, etcd, ZooKeeper and PostgreSQL", Seeds: 1, Usual: study.ComparisonSeeds, Write: writer(study.Comparison)},
 	}
 }
 

@@ -16,7 +16,10 @@ var onlyInRedis = []cluster.Ability{
 
 // HasFaults reports whether a lock's store has all faults of a scenario.
 func HasFaults(lock impl.Spec, s *scenarios.Scenario) bool {
-	return lock.Store == "" || !slices.ContainsFunc(s.Nemesis.Missing(nil), func(a cluster.Ability) bool {
-		return slices.Contains(onlyInRedis, a)
-	})
+	if lock.Store == "" || len(s.Nemesis) == 0 {
+		return true
+	}
+	plan := s.Nemesis.For(cluster.Topology(lock.Store))
+	needsRedis := func(a cluster.Ability) bool { return slices.Contains(onlyInRedis, a) }
+	return len(plan) > 0 && !slices.ContainsFunc(plan.Missing(nil), needsRedis)
 }
