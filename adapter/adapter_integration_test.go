@@ -94,8 +94,12 @@ func TestProgramsPastVirtualTime(t *testing.T) {
 	if out, err := cc.CombinedOutput(); err != nil {
 		needs.Met(t, fmt.Errorf("link statically: %w\n%s", err, out))
 	}
+	// As a command it would get a host, but the kernel starts an interpreter without one.
+	if err := os.WriteFile(filepath.Join(dir, "script"), []byte("#!./static\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
 	path := filepath.Join(dir, "mine.yaml")
-	if err := os.WriteFile(path, []byte("command: ./static\n"), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte("command: ./script\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if r := runCalm(t, path); !strings.Contains(r.Error, "linked statically") || !strings.Contains(r.Error, "--on process") {

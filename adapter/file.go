@@ -77,6 +77,8 @@ type File struct {
 	name, path, dir string
 	// isHosted is set for a lock of [Hosted], which has no file.
 	isHosted bool
+	// isLauncher is [virtual.Program.IsLauncher]; see [File.Original].
+	isLauncher bool
 	// secrets redacts everything that the adapter writes, where it enters this package.
 	secrets secret.Redactor
 	// prepared are the adapter processes from which the next run's locks are copied.

@@ -131,7 +131,7 @@ func (l *lock) inVirtualTime(nodes []impl.Node, networks ...int) virtual.Program
 	program := virtual.Program{
 		Args: l.file.arguments(), Dir: l.file.dir, Env: l.file.environmentFor(cluster.SimAddress(runNetwork + 1)),
 		Host: l.host, WallClock: l.env.WallClock, Slot: l.host.Slot(), Dial: dial, Line: l.handleLine, Ended: l.abort,
-		Redact: l.file.secrets.Redact,
+		Redact: l.file.secrets.Redact, IsLauncher: l.file.isLauncher,
 	}
 	if l.file.isHosted {
 		program.Env, program.OnlyEnv = hosted.Environment(), true

@@ -28,7 +28,28 @@ const (
 
 // Original starts the adapter for the nth lock of a run and sends it hello. The process is
 // independent of any run, so that every run starts from the same state. It must be closed.
-func (f *File) Original(ctx context.Context, nth int) (o *virtual.Original, err error) {
+//
+// A static or Go program that fails in virtual time gets a second start in real time. It may be a launcher,
+// such as a version manager, that waits for helpers before it executes the adapter.
+func (f *File) Original(ctx context.Context, nth int) (*virtual.Original, error) {
+	o, err := f.warmOriginal(ctx, nth)
+	if err == nil || f.isLauncher || !f.MayBeLauncher() {
+		return o, err
+	}
+	f.isLauncher = true
+	if o, asLauncher := f.warmOriginal(ctx, nth); asLauncher == nil {
+		return o, nil
+	}
+	f.isLauncher = false
+	return nil, err
+}
+
+// MayBeLauncher reports whether only [File.Original] can find out how the command must be started.
+func (f *File) MayBeLauncher() bool {
+	return !f.isHosted && (&virtual.Program{Args: f.arguments(), Dir: f.dir}).IsGuest()
+}
+
+func (f *File) warmOriginal(ctx context.Context, nth int) (o *virtual.Original, err error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}

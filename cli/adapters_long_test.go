@@ -27,8 +27,7 @@ acquire) `
 	put(t, filepath.Join(dir, "etcd.sh"), strings.Replace(fake, "acquire) ", health, 1))
 	put(t, filepath.Join(dir, "mine.yaml"), "command: sh etcd.sh\nstore: etcd\n")
 	put(t, filepath.Join(dir, "two.yaml"), "name: two\nabout: Nothing is broken.\ntopology: single\nclients: 2\nlocks: [basic]\nlength: 1ttl\n")
-	programIn(t, dir, nil, "check-adapter", "mine.yaml").want(t, reports.ExitUnknown, "--on process")
-	programIn(t, dir, nil, "run", "calm", "--lock", "mine.yaml").want(t, reports.ExitUnknown, "has no etcd")
+	programIn(t, dir, nil, "check-adapter", "mine.yaml").want(t, reports.ExitExpected, "is ready for runs")
 	r := programIn(t, dir, nil, "run", "two.yaml", "--lock", "mine.yaml", "--on", "process", "-v")
 	if !strings.Contains(r.out, "topology etcd") || !strings.Contains(r.out, "exclusion        pass") {
 		t.Errorf("exit %d\n%s%s", r.code, r.out, r.errs)

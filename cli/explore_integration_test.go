@@ -121,7 +121,7 @@ func (f *firstLine) Write(b []byte) (int, error) {
 }
 
 func TestExploreStopsIfTheLockCannotRun(t *testing.T) {
-	r := programIn(t, t.TempDir(), nil, "explore", "etcd").want(t, reports.ExitUnknown, "has no etcd")
+	r := programIn(t, t.TempDir(), []string{"PATH=" + t.TempDir()}, "explore", "etcd").want(t, reports.ExitUnknown, "etcd-server")
 	for _, claim := range []string{"correctly rejected", "hangs", "classes"} {
 		r.lacks(t, claim)
 	}

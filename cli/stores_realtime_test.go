@@ -15,7 +15,7 @@ func TestUnsupportedStoreScenarios(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"calm", "--lock", "etcd"}, "the sim world has no etcd"},
+		{[]string{"calm", "--lock", "etcd", "--ttl", "1500ms"}, "etcd grants leases of whole seconds"},
 		{[]string{"kleppmann-clock-jump", "--lock", "etcd", "--on", "process"}, "the process world cannot do: clock-jump"},
 		{[]string{"pause-during-acquire", "--lock", "redlock", "--on", "process"}, "the process world cannot do: pause-inside-acquire"},
 		{[]string{"partition-minority", "--lock", "postgres", "--on", "process"}, "the postgres topology has one node"},

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/impl/baselines/etcd"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
 	"github.com/holdfast-io/holdfast/resource/value"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -86,12 +87,25 @@ func TestNoStoreNoRun(t *testing.T) {
 		t.Fatal("there is no lock on another store")
 	}
 	for _, e := range catalogue.Baselines() {
-		if e.Store == catalogue.StoreZooKeeper {
+		if cluster.Topology(e.Store).HasLeader() {
 			continue // it runs in virtual time
 		}
 		r := Run(t.Context(), Config{Scenario: s, Lock: e, World: cluster.Sim, Seed: 1})
 		if want := "the sim world has no " + e.Store + ": use --on process"; r.Skipped != want || r.History != nil || r.Err != nil {
 			t.Errorf("%s: skipped %q, want %q; history %v, error %v", e.Name, r.Skipped, want, r.History != nil, r.Err)
 		}
+	}
+}
+
+// In a bubble, etcd's client would give several histories for one seed, or stop the clock.
+func TestAGoLockOnEtcdIsNotSimulated(t *testing.T) {
+	s, err := scenarios.Load("calm")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lock := catalogue.Entry{Name: "mine", Store: catalogue.StoreEtcd, New: etcd.New}
+	r := Run(t.Context(), Config{Scenario: s, Lock: lock, World: cluster.Sim, Seed: 1})
+	if !strings.Contains(r.Skipped, "write an adapter") || r.History != nil || r.Err != nil {
+		t.Errorf("skipped %q; history %v, error %v", r.Skipped, r.History != nil, r.Err)
 	}
 }

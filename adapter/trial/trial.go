@@ -69,7 +69,7 @@ const maxStepLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
-	if file.Store == string(cluster.ZooKeeper) {
+	if cluster.Topology(file.Store).HasLeader() { // it runs in virtual time
 		s := checkStartup(file)
 		s.Remark = "single calls are checked only on Redis"
 		return []Step{s}, nil
@@ -77,6 +77,9 @@ func Of(file *adapter.File) (steps []Step, err error) {
 	if file.Store != "" {
 		why := fmt.Sprintf("this check has only Redis; try the adapter on %s with: holdfast run calm --on process --lock %s", file.Store, file.Spec().File)
 		return []Step{{What: "can be checked", Wrong: why, Unknown: true}}, nil
+	}
+	if file.MayBeLauncher() {
+		checkStartup(file) // the steps report any failure
 	}
 	clients := max(file.Permits, 1) + 1
 	t := &trial{file: file, spec: file.Spec(), ttl: cmp.Or(file.FixedTTL, defaultTTL), locks: make([]impl.Lock, clients), held: make([]impl.Lease, clients)}

@@ -109,11 +109,7 @@ const noRandomAddresses = 0x0040000
 // randomization, since programs sort by address. The last two belong to the starting thread, which
 // the Go runtime keeps alive.
 func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
-	path := p.Args[0]
-	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
-		path = filepath.Join(p.Dir, path)
-	}
-	path, err := exec.LookPath(path)
+	path, err := p.executable()
 	if err != nil {
 		return 0, err
 	}
@@ -133,10 +129,24 @@ func (p *Program) spawn(files preloadFiles, far [socketCount]int) (int, error) {
 		}
 	}
 	args := p.Args
-	if p.Application == nil { // an application starts in a shell, whose library finds its static programs
+	switch {
+	case p.Application != nil: // it starts in a shell, whose library finds its static programs
+	case filepath.Base(path) == "go":
+		return 0, unable("the go command runs the adapter in a child process: make an executable with go build")
+	case p.IsLauncher:
+		env = append(env, "HOLDFAST_LAUNCHER=1")
+	default:
 		path, args = withHost(path, args)
 	}
 	return forkExec(path, args, p.Dir, env, inherited)
+}
+
+func (p *Program) executable() (string, error) {
+	path := p.Args[0]
+	if strings.Contains(path, "/") && !filepath.IsAbs(path) {
+		path = filepath.Join(p.Dir, path)
+	}
+	return exec.LookPath(path)
 }
 
 // inheritedFiles returns a new process's standard streams, followed by its socket to the simulator.

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"debug/buildinfo"
 	"debug/elf"
 	"errors"
 	"fmt"
@@ -29,6 +30,16 @@ func withHost(path string, args []string) (string, []string) {
 		return path, args
 	}
 	return "/bin/sh", append([]string{"sh", "-c", hostScript, absolute}, args...)
+}
+
+// IsGuest reports whether the command is a static program or a Go program.
+func (p *Program) IsGuest() bool {
+	path, err := p.executable()
+	if err != nil {
+		return false
+	}
+	_, notGo := buildinfo.ReadFile(path)
+	return notGo == nil || isStatic(path)
 }
 
 // isStatic reports whether a file is an executable that loads no libraries.

@@ -62,3 +62,6 @@ func (*Original) Close() {}
 
 // Awake always reports false on this platform.
 func Awake(int) bool { return false }
+
+// IsGuest reports false.
+func (*Program) IsGuest() bool { return false }

@@ -31,11 +31,13 @@ func footprint() (heap, descriptors float64) {
 func BenchmarkFailover(b *testing.B) {
 	needs.Programs(b, "cc", "redis-server")
 	needs.Met(b, process.AvailableFor(cluster.ZooKeeper))
+	needs.Met(b, process.AvailableFor(cluster.Etcd))
 	for _, world := range []string{"sim", "process"} {
-		for _, c := range [][2]string{{"sentinel-failover", "basic"}, {"cluster-failover", "basic"}, {"kleppmann-gc-pause", "zookeeper"}} {
-			b.Run(world+"/"+c[0], func(b *testing.B) {
+		for _, c := range [][2]string{{"sentinel-failover", "basic"}, {"cluster-failover", "basic"},
+			{"kleppmann-gc-pause", "zookeeper"}, {"kleppmann-gc-pause", "etcd"}} {
+			b.Run(world+"/"+c[0]+"/"+c[1], func(b *testing.B) {
 				j := store.Job{Scenario: c[0], Lock: c[1], World: world, TTL: 6 * time.Second}
-				for ; world == "sim" && j.Seed < 2; j.Seed++ { // these boot the servers
+				for ; world == "sim" && j.Seed < 4; j.Seed++ { // these boot the servers
 					campaign.Play(b.Context(), j, "")
 				}
 				heap, descriptors := footprint()

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/process"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -50,6 +51,43 @@ func TestParityOfVirtualServers(t *testing.T) {
 				outcome(virtual), virtual.Mismatches, outcome(real[i]), real[i].Mismatches, real[i].Error, complaints(real[i]))
 		}
 		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s\t%s", j.Scenario, j.Lock, outcome(virtual), outcome(real[i]), stall))
+	}
+	publish(t, table)
+}
+
+// Every built-in scenario that both worlds can run on etcd has one verdict. No run is repeated.
+func TestParityOfEtcd(t *testing.T) {
+	needs.Programs(t, "cc")
+	needs.Met(t, process.AvailableFor(cluster.Etcd))
+	var jobs []store.Job
+	var virtual []reports.Run
+	for _, name := range scenarios.NamesIn(cluster.Sim) {
+		j := store.Job{Scenario: name, Lock: "etcd", World: "sim", Seed: 1, TTL: play.DefaultSimTTL}
+		r, _ := campaign.Play(t.Context(), j, "")
+		if _, lacks := unsupported(r); !lacks {
+			j.World = "process"
+			jobs, virtual = append(jobs, j), append(virtual, r)
+		}
+	}
+	real, histories := runParallel(t.TempDir(), jobs, 8)
+	table, compared := []string{"scenario\tvirtual time\treal time\tstall"}, 0
+	for i, j := range jobs {
+		if _, lacks := unsupported(real[i]); lacks {
+			continue
+		}
+		compared++
+		stall, explained := "", outcome(virtual[i]) == outcome(real[i]) && real[i].Error == ""
+		if !explained {
+			stall, explained = explainingStall(real[i], histories[i])
+		}
+		if !explained {
+			t.Errorf("%s: virtual time gives %s, real time %s %s\n%s\n%s", j.Scenario,
+				outcome(virtual[i]), outcome(real[i]), real[i].Error, complaints(virtual[i]), complaints(real[i]))
+		}
+		table = append(table, fmt.Sprintf("%s\t%s\t%s\t%s", j.Scenario, outcome(virtual[i]), outcome(real[i]), stall))
+	}
+	if compared == 0 {
+		t.Error("no scenario ran in both worlds")
 	}
 	publish(t, table)
 }

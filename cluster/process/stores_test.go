@@ -199,6 +199,30 @@ func TestEnsemble(t *testing.T) {
 	}
 }
 
+func TestLeader(t *testing.T) {
+	for _, topology := range []cluster.Topology{cluster.Etcd, cluster.ZooKeeper} {
+		t.Run(string(topology), func(t *testing.T) {
+			w := startStore(t, topology, 3)
+			awaitLeader := func() string {
+				for start := time.Now(); ; time.Sleep(50 * time.Millisecond) {
+					leader, err := w.Leader(t.Context())
+					if err == nil {
+						return leader
+					}
+					if !errors.Is(err, cluster.ErrImpossible) || time.Since(start) > time.Minute {
+						t.Fatal(err)
+					}
+				}
+			}
+			first := awaitLeader()
+			do(t, "stall", w.Stall(t.Context(), first))
+			if second := awaitLeader(); second == first {
+				t.Errorf("%s leads while it is stalled", first)
+			}
+		})
+	}
+}
+
 // connectPostgres opens a session through a client's proxy.
 func connectPostgres(t *testing.T, w *World, client string) *pgx.Conn {
 	t.Helper()

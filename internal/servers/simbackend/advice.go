@@ -21,6 +21,8 @@ func TopologyAdvice(t cluster.Topology) string {
 			"whose file has topology: sentinel, or from Node.Discovery in Go", cluster.MasterName)
 	case cluster.RedisCluster:
 		return "The nodes are a Redis Cluster: connect to the given addresses with a cluster client"
+	case cluster.Etcd:
+		return "The nodes are etcd servers: for a lock on Redis, remove store from the lock file"
 	case cluster.ZooKeeper:
 		return "The nodes are ZooKeeper servers: for a lock on Redis, remove store from the lock file"
 	}
