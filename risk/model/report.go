@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/leases"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -81,7 +83,8 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	for _, c := range changes {
 		others = append(others, c.question)
 	}
-	ttls := ttlsAround(q.TTL)
+	lock, _ := s.Lock(q.Lock) // it has already been run
+	ttls := ttlsAround(q.TTL, lock)
 	for _, ttl := range ttls {
 		x := q
 		x.TTL = ttl
@@ -168,10 +171,12 @@ func (s *Study) changes(q Question) []change {
 }
 
 // ttlsAround returns the other TTLs to evaluate.
-func ttlsAround(ttl time.Duration) []time.Duration {
+func ttlsAround(ttl time.Duration, lock impl.Spec) []time.Duration {
 	var out []time.Duration
+	granted := leases.Granted(cluster.Topology(lock.Store))
 	for _, x := range []float64{0.125, 0.25, 0.5, 2, 4, 8} {
-		if t := time.Duration(x * float64(ttl)); t >= LeastTTL && t <= MostTTL {
+		t := time.Duration(x * float64(ttl)).Truncate(granted.Unit)
+		if t >= LeastTTL && t <= MostTTL && granted.Has(t) && !slices.Contains(out, t) {
 			out = append(out, t)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/leases"
 )
 
 // reach is the number of TTLs up to which a limit is searched.
@@ -50,9 +52,13 @@ func (s *Search) AddLimits(ctx context.Context, r *Result, dimensions ...Dimensi
 // shrink if the bounds are unsafe, and how far it may grow if not.
 func (s *Search) Limit(ctx context.Context, b Bounds, harm Harm, d Dimension) Limit {
 	l := limitSearch{Search: s, harm: harm, dimension: d}
-	_, l.bounds = s.lock.deploy(b)
+	var deployed deployment
+	deployed, l.bounds = s.lock.deploy(b)
+	l.ttls = leases.Granted(deployed.topology)
 	switch sc, calm, err := s.calm(ctx, b, freeLock); {
 	case err != nil: // the search reports it
+	case d == TTL && l.ttls.Unit > grain:
+		l.step = l.ttls.Unit.Seconds()
 	case !calm.hasLease:
 		l.allowance = l.unit(precision)
 	case !sc.seesNearMisses(calm, harm):
@@ -74,6 +80,18 @@ type limitSearch struct {
 	dimension Dimension
 	// allowance is the distance that the limit keeps from the last harmless value.
 	allowance float64
+	// ttls are the TTLs that the servers grant.
+	ttls leases.Range
+	// step is the unit of which every value must be a multiple, or 0.
+	step float64
+}
+
+// possible rounds a value up to one that the lock accepts.
+func (l limitSearch) possible(value float64) float64 {
+	if l.step == 0 {
+		return value
+	}
+	return math.Ceil(value/l.step) * l.step
 }
 
 // unit converts a time to the unit of the dimension. A rate takes effect over one TTL.
@@ -92,7 +110,8 @@ func (l limitSearch) ends() (mildest, harshest float64) {
 	case ClockRate:
 		return 0, max(1, yours)
 	case TTL:
-		return most, max(min(1, yours/reach), l.lock.Spec.MinHold.Seconds(), min(yours, MinTTL.Seconds()))
+		least = max(min(1, yours/reach), l.lock.Spec.MinHold.Seconds(), min(yours, MinTTL.Seconds()))
+		return min(most, l.ttls.Most.Seconds()), l.possible(max(least, l.ttls.Least.Seconds()))
 	case Work:
 		return precision.Seconds(), most
 	case CrashDowntime, FailoverDowntime:
@@ -118,7 +137,7 @@ func (l limitSearch) run(ctx context.Context) (LimitStatus, float64, error) {
 	// The bound grows in steps, because a fault far beyond a timeout may do no harm.
 	harmless := yours
 	for _, share := range []float64{0.05, 0.25, 1} {
-		value := yours + (harshest-yours)*share
+		value := l.possible(yours + (harshest-yours)*share)
 		switch found, err := l.findHarmAt(ctx, value); {
 		case errors.Is(err, errNeverGranted): // the TTL is too short for the lock to be granted at all
 			return LimitNone, harmless, nil
@@ -166,8 +185,8 @@ func (l limitSearch) narrow(
 
 // bisect returns the value closest to a harmful one at which a plan does no harm.
 func (l limitSearch) bisect(ctx context.Context, p plan, harmful, harmless float64) (float64, error) {
-	for math.Abs(harmful-harmless) > l.unit(resolution) {
-		middle := (harmful + harmless) / 2
+	for math.Abs(harmful-harmless) > max(l.unit(resolution), l.step) {
+		middle := l.possible((harmful + harmless) / 2)
 		switch found, err := l.try(ctx, l.bounds.With(l.dimension, middle), p, l.harm); {
 		case err != nil:
 			return 0, err

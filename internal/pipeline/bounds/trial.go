@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/leases"
 )
 
 // precision is the longest time that a rival is expected to need to get the lock and read.
@@ -28,14 +29,12 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 	if !ok {
 		return nil, err
 	}
-	i := slices.IndexFunc(sc.faults, func(f sizedFault) bool { return f.phase > 0 })
-	if i < 0 {
+	i, slack, reason := sc.uncertainty()
+	if slack == 0 {
 		return s.tryAmountsOfWork(ctx, sc, p, harm)
 	}
-	// The worst moment may lie anywhere in the phase. A fault that is longer by the phase covers them all.
-	wide, phase := sc, sc.faults[i].phase
+	wide := sc
 	wide.faults = slices.Clone(sc.faults)
-	slack := min(sc.startOf(phase+1), sc.bounds.Work) - sc.startOf(phase)
 	wide.faults[i].size += slack
 	if found, err := s.tryAmountsOfWork(ctx, wide, p, harm); found == nil {
 		return nil, err
@@ -43,38 +42,72 @@ func (s *Search) try(ctx context.Context, b Bounds, p plan, harm Harm) (*evidenc
 	if found, err := s.tryAmountsOfWork(ctx, sc, p, harm); found != nil || err != nil {
 		return found, err
 	}
-	why := fmt.Sprintf(
-		"a %s that is %v longer does harm, and the trace of this lock does not show the worst moment for it",
-		sc.faults[i].fault, slack)
+	why := fmt.Sprintf("a %s that is %v longer does harm, and %s", sc.faults[i].fault, slack, reason)
 	return &evidence{plan: p, script: sc, nearMiss: why}, nil
+}
+
+// uncertainty returns a fault whose worst case the search cannot arrange, how much longer it must be to cover that
+// case, and why. The slack is 0 if there is no such fault.
+func (s script) uncertainty() (fault int, slack time.Duration, reason string) {
+	lag := leases.ExpiryLag(s.topology, s.bounds.TTL)
+	if i := slices.IndexFunc(s.faults, func(f sizedFault) bool { return f.phase > 0 }); i >= 0 {
+		phase := s.faults[i].phase
+		slack = min(s.startOf(phase+1), s.bounds.Work) - s.startOf(phase)
+		return i, slack + lag, "the trace of this lock does not show the worst moment for it"
+	}
+	for i, f := range slices.Backward(s.faults) {
+		if f.fault.delaysHolder() && !f.justInTime {
+			return i, lag, "the servers may notice an expiry so much sooner than in these runs"
+		}
+	}
+	return 0, 0, ""
 }
 
 // tryAmountsOfWork is try for one script. Work is "up to" its bound, so less is tried too.
 func (s *Search) tryAmountsOfWork(ctx context.Context, sc script, p plan, harm Harm) (*evidence, error) {
 	// Less work can reveal a further edge: a holder that no longer gives up may now miss a renewal.
-	const maxAmounts = 5
+	maxAmounts := 5
+	if sc.topology.Store() {
+		maxAmounts += maxRequests - 1
+	}
 	var nearMiss *evidence
 	amounts := []time.Duration{sc.work}
 	for i := 0; i < min(len(amounts), maxAmounts); i++ {
 		sc.work = amounts[i]
-		alone := s.observe(ctx, sc)
-		if alone.err != nil {
-			return nil, alone.err
-		}
-		found, err := s.challenge(ctx, sc, alone.timeline, harm)
+		hold, found, err := s.tryHold(ctx, sc, harm)
 		if found != nil {
 			found.plan, nearMiss = p, found
 		}
 		if found.isHarm() || err != nil {
 			return found, err
 		}
-		for _, work := range alone.shorterWork(p.delaysWrite()) {
+		for _, work := range hold.shorterWork(p.delaysWrite()) {
 			if work < sc.work && !slices.Contains(amounts, work) {
 				amounts = append(amounts, work)
 			}
 		}
 	}
 	return nearMiss, nil
+}
+
+// tryHold runs one hold alone and with rivals. Without a trace, the run alone would not show when a rival should
+// arrive, so one run with a rival that waits usually replaces them all.
+func (s *Search) tryHold(ctx context.Context, sc script, harm Harm) (*timeline, *evidence, error) {
+	if sc.calm != nil && sc.calm.isUntraced {
+		contested := sc.withWaitingRival()
+		switch o := s.observe(ctx, contested); {
+		case o.harms[harm] != "":
+			return o.timeline, &evidence{script: contested}, nil
+		case o.err != nil || contested.wasContested(o.timeline):
+			return o.timeline, nil, o.err
+		}
+	}
+	alone := s.observe(ctx, sc)
+	if alone.err != nil {
+		return nil, nil, alone.err
+	}
+	found, err := s.challenge(ctx, sc, alone.timeline, harm)
+	return alone.timeline, found, err
 }
 
 // challenge repeats a hold with a rival that arrives at each moment at which it may get in.
