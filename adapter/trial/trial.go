@@ -69,7 +69,7 @@ const maxStepLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
-	if file.Store == string(cluster.ZooKeeper) {
+	if file.Store == string(cluster.ZooKeeper) || file.Store == string(cluster.Postgres) {
 		s := checkStartup(file)
 		s.Remark = "single calls are checked only on Redis"
 		return []Step{s}, nil

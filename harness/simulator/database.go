@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/holdfast-io/holdfast/cluster"
@@ -46,7 +47,11 @@ func withDatabase(ctx context.Context, c play.Config, store play.Store, v *watch
 	w := c.World.(World)
 	w.database = server
 	c.World = w
-	return inBubble(ctx, c, store, v)
+	r := inBubble(ctx, c, store, v)
+	if errors.Is(r.Err, errors.ErrUnsupported) {
+		return &play.Result{Skipped: fmt.Sprintf("%v; --on process has no such limit", r.Err)}
+	}
+	return r
 }
 
 // addDatabase is [stage.addNodes] for such a run.

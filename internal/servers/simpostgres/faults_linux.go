@@ -1,6 +1,7 @@
 package simpostgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,7 +71,7 @@ func (w *world) Unstall(_ context.Context, name string) error {
 		p.isStalled, p.backlog = false, nil
 		err := w.node.Unstall()
 		for i := 0; err == nil && i < len(backlog); i++ {
-			err = backlog[i]()
+			err = cmp.Or(backlog[i](), w.node.Err())
 		}
 		return err
 	})

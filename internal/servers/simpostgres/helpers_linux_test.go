@@ -89,13 +89,18 @@ type session struct {
 	w *world
 }
 
-func (w *world) connect(client string) session {
+func connect(ctx context.Context, dial pgconn.DialFunc) (*pgconn.PgConn, error) {
 	config, err := pgconn.ParseConfig("host=127.0.0.1 user=postgres sslmode=disable")
 	if err != nil {
-		panic(err)
+		return nil, err
 	}
-	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) { return w.Dial(ctx, client, node) }
-	conn, err := pgconn.ConnectConfig(w.ctx, config)
+	config.DialFunc = dial
+	return pgconn.ConnectConfig(ctx, config)
+}
+
+func (w *world) connect(client string) session {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return w.Dial(ctx, client, node) }
+	conn, err := connect(w.ctx, dial)
 	if err != nil {
 		panic(err) // the bubble returns it
 	}

@@ -3,7 +3,9 @@
 package simpostgres_test
 
 import (
+	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,9 +21,15 @@ const row, advisory = "postgres", "postgres-advisory"
 
 func run(t testing.TB, scenario, lock string, seed uint64) reports.Run {
 	t.Helper()
+	return play(t, store.Job{Scenario: scenario, Lock: lock, Seed: seed})
+}
+
+func play(t testing.TB, j store.Job) reports.Run {
+	t.Helper()
 	needs.Programs(t, "cc")
 	needs.Met(t, provider.Available())
-	r, _ := campaign.Play(t.Context(), store.Job{Scenario: scenario, Lock: lock, World: "sim", Seed: seed}, "")
+	j.World = "sim"
+	r, _ := campaign.Play(t.Context(), j, "")
 	if r.Error != "" {
 		t.Fatalf("%s: %s", r.Repeat, r.Error)
 	}
@@ -82,6 +90,35 @@ func TestAFaultThatTheWorldLacksGivesUnknown(t *testing.T) {
 	r := run(t, "lock-key-deleted", row, 1)
 	if r.Verdict != checker.Unknown || !strings.Contains(r.Checks[0].Reason, "cannot do: flush") {
 		t.Errorf("%s gives %s: %+v", r.Repeat, r.Verdict, r.Checks[0])
+	}
+}
+
+// A cut beside a pause explains nothing about a lease in a row, but ends the session that is an advisory lock.
+func TestOnlyTheAdvisoryLockIsLostWithItsConnection(t *testing.T) {
+	const scenario = `{name: case, about: A case., clients: 2, workload: {hold: 0.4ttl}, length: 3ttl, nemesis: [
+		{when: {at: 0.1ttl}, pause: {client: c1}, for: 2ttl},
+		{when: {at: 0.2ttl}, cut: {from: [c1], to: [n1], mode: reset}, for: 0.1ttl}]}`
+	for lock, want := range map[string]string{row: "no-renewal", advisory: "connection-loss"} {
+		r := play(t, store.Job{Scenario: "case", Inline: strings.ReplaceAll(scenario, "\t", " "), Lock: lock, Auto: true})
+		i := slices.IndexFunc(r.Checks, func(c checker.Result) bool { return c.Verdict == checker.Violation })
+		if i < 0 || r.Checks[i].Violations[0].Exemption != want {
+			t.Errorf("%s gives %s, want the cause %s: %+v", lock, r.Outcome, want, r.Checks[max(i, 0)])
+		}
+	}
+}
+
+func TestAnAdapter(t *testing.T) {
+	needs.Programs(t, "python3")
+	_, err := os.Stat("../../app/testdata/programs/lib/psycopg")
+	needs.Met(t, err)
+	const file = "testdata/advisory.yaml"
+	verdicts := map[string]checker.Verdict{"holder-dies": checker.Pass, "crash-restart-keep": checker.Violation}
+	for scenario, want := range verdicts {
+		first, second := run(t, scenario, file, 1), run(t, scenario, file, 1)
+		if first.Verdict != want || first.HistorySHA256 != second.HistorySHA256 {
+			t.Errorf("%s gives %s, want %s, and the histories %s and %s: %+v",
+				first.Repeat, first.Verdict, want, first.HistorySHA256, second.HistorySHA256, first.Checks[0])
+		}
 	}
 }
 

@@ -17,11 +17,11 @@ type session struct {
 	isClosed bool
 }
 
-// whenResponsive calls f now, or after a stall, unless the server has died.
+// whenResponsive calls f now, or after a stall, unless the server has died or failed.
 func (s *session) whenResponsive(f func() error) {
 	_ = s.world.do(func() error { // a failure goes to OnLost
 		switch p := s.process; {
-		case p != s.world.process.Load():
+		case s.world.isLost, p != s.world.process.Load():
 		case p.isStalled:
 			p.backlog = append(p.backlog, f)
 		default:

@@ -35,6 +35,8 @@ type world struct {
 	// mu orders the calls of the node. It is never held while virtual time passes.
 	mu             sync.Mutex
 	isDisconnected bool
+	// isLost is true after a failure. No request is served then, because each might wait long in real time.
+	isLost bool
 }
 
 // process is the server from one start to its end. Its fields are guarded by the world's lock.
@@ -64,6 +66,7 @@ func (w *world) do(f func() error) error {
 	}
 	err := f()
 	if failure := w.node.Err(); failure != nil {
+		w.isLost = true
 		w.cfg.OnLost(failure)
 	}
 	return err

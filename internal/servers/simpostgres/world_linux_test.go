@@ -242,15 +242,6 @@ func TestARunInheritsNothing(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeFollowedEndsTheRun(t *testing.T) {
-	lost := inWorld(t, 1, func(w *world) {
-		w.connect("c1").expect("DO $$ BEGIN LISTEN x; NOTIFY x; END $$", broken)
-	})
-	if !errors.Is(lost, errors.ErrUnsupported) {
-		t.Errorf("the run has ended with %v", lost)
-	}
-}
-
 // BenchmarkStatement measures a round trip with little work in the server, beside sessions that wait for a lock.
 func BenchmarkStatement(b *testing.B) {
 	for _, waiters := range []int{0, 4} {

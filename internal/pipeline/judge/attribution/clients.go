@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
 )
 
 // Overstay is the time for which a holder acted without a lease.
@@ -260,8 +261,8 @@ func (t *Trace) BrokenConnection(a *facts.Acquisition, before int64) *Fault {
 		switch {
 		case !endsIt || !t.liesBetween(x, a.Client, "") || x.is(kill) && x.Start < a.LeaseStart:
 			return false
-		case h.Topology == string(cluster.Postgres):
-			return x.is(cut, partition, disconnect, kill)
+		case h.Topology == string(cluster.Postgres): // a lease that can be extended is in a row, and needs no connection
+			return !h.Has(impl.AbilityExtend) && x.is(cut, partition, disconnect, kill)
 		}
 		return h.Subscribed
 	})
