@@ -48,7 +48,8 @@ func TestLoadingAScriptIsNoFailureToRecover(t *testing.T) {
 		}
 	}, nil, false)
 	a.Check = nil
-	findings, report := runSearch(t, a, search.Search{Options: options.Options{Workers: 2, Orders: -1}})
+	o := options.Options{Workers: 2, Orders: -1, DataKeys: []string{"rounds"}}
+	findings, report := runSearch(t, a, search.Search{Options: o})
 	if len(findings) > 0 || !hasVerdict(report) {
 		t.Error(describeSearch(findings, report))
 	}

@@ -96,7 +96,7 @@ func queuedBeforeCommit(f *facts.Facts) *Evidence {
 			delete(open, e.Worker)
 		case e.Kind.IsSQL() && e.Write:
 			open[e.Worker] = append(open[e.Worker], i)
-		case e.Does(trace.Add|trace.Script) && len(open[e.Worker]) > 0 && !f.TouchesLock(i):
+		case e.Does(trace.Add|trace.Script) && len(open[e.Worker]) > 0 && f.UsesData(i):
 			if evidence := overtakesCommit(f, i, open[e.Worker]); evidence != nil {
 				return evidence
 			}
@@ -111,7 +111,8 @@ func overtakesCommit(f *facts.Facts, push int, writes []int) *Evidence {
 	if take < 0 {
 		return nil
 	}
-	commit, isKept := f.CommitOf(writes[0]), f.IsCommitted(writes[0]) || f.HasCommittedRow(writes[0])
+	commit := f.CommitOf(writes[0])
+	isKept := commit >= 0 || slices.ContainsFunc(f.UsesOf(writes[0]), func(u facts.Use) bool { return u.Commit >= 0 })
 	for i := max(push, take) + 1; i < len(f.Events); i++ {
 		e := &f.Events[i]
 		needsChange := slices.ContainsFunc(writes, func(write int) bool { return f.ShareObject(write, i) })

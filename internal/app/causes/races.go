@@ -29,8 +29,8 @@ func staleRead(f *facts.Facts) *Evidence {
 				continue
 			}
 			ending := "without reading it again"
-			if useAt(uses, h.Acquire).Reads {
-				if !ignoresLockedRow(f, h, useAt(uses, write), useAt(uses, action)) {
+			if atAcquire := useAt(uses, h.Acquire); atAcquire.Reads {
+				if atAcquire.Table == "" || !ignoresLockedRow(f, h, useAt(uses, write), useAt(uses, action)) {
 					continue
 				}
 				ending = "with the old values, although it had locked the row"

@@ -38,7 +38,7 @@ func writeAfterRelease(f *facts.Facts) *Evidence {
 		if f.Events[i].Does(trace.Commit) {
 			return commitsLate(f, h, next, i)
 		}
-		isDataWrite := writesAfter(f, next, i) && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
+		isDataWrite := writesAfter(f, next, i) && f.WritesData(i) && !f.IsBrokerTraffic(i)
 		continuesHold := isDataWrite && writesKeyReadIn(f, h, i) && belongsTo(f, h, i)
 		return continuesHold && !needsNoHold(f, h, i)
 	})
@@ -100,10 +100,10 @@ func commitsLate(f *facts.Facts, h, next *facts.Hold, commit int) bool {
 
 // writesKeyReadIn reports whether a request uses a key that its worker has read during a hold.
 func writesKeyReadIn(f *facts.Facts, h *facts.Hold, write int) bool {
-	return slices.ContainsFunc(f.Accesses, func(written trace.Access) bool {
-		return written.Event == write && slices.ContainsFunc(f.Accesses, func(read trace.Access) bool {
-			inHold := read.Event > h.Acquire && read.Event <= h.End+1 && f.Events[read.Event].Worker == h.Worker
-			return inHold && read.Location == written.Location && read.Verb.Has(trace.Read)
+	return slices.ContainsFunc(f.UsesOf(write), func(written facts.Use) bool {
+		return written.Access != nil && slices.ContainsFunc(f.UsesOfKeys(), func(read facts.Use) bool {
+			inHold := read.Event >= h.Acquire && read.Event <= h.End+1 && f.Events[read.Event].Worker == h.Worker
+			return inHold && read.Location == written.Location && read.Reads
 		})
 	})
 }

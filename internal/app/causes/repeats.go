@@ -73,8 +73,8 @@ func mayHaveChecked(f *facts.Facts, other *facts.Hold, event int) bool {
 // during its hold.
 func seesMarker(f *facts.Facts, other *facts.Hold, event int) bool {
 	markers := map[trace.Key]bool{}
-	for _, a := range f.Accesses {
-		if !a.ByWorker() || a.Key == other.Key || a.Event >= event {
+	for _, a := range f.UsesOfKeys() {
+		if a.Key == other.Key || a.Event >= event {
 			continue
 		}
 		e := &f.Events[a.Event]
@@ -91,7 +91,7 @@ func seesMarker(f *facts.Facts, other *facts.Hold, event int) bool {
 //	w1   write  (reply is lost)  same write
 func writeResent(f *facts.Facts) *Evidence {
 	fault := f.LastFault()
-	if !fault.Is(trace.LostReply) || f.TouchesLock(fault.Event) {
+	if !fault.Is(trace.LostReply) || !f.WritesData(fault.Event) {
 		return nil
 	}
 	lost := &f.Events[fault.Event]
@@ -116,7 +116,7 @@ func writeResent(f *facts.Facts) *Evidence {
 			return at(i, "w%d sent this write twice, and it was executed both times.", e.Worker)
 		}
 		// A commit is repeated with its whole transaction, so other writes come first.
-		goesOnToOtherWork := !f.TouchesLock(i) && e.Kind == lost.Kind && !lost.Does(trace.Commit)
+		goesOnToOtherWork := f.WritesData(i) && e.Kind == lost.Kind && !lost.Does(trace.Commit)
 		if goesOnToOtherWork {
 			break
 		}

@@ -25,9 +25,7 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 		e := &f.Events[i]
 		mayBeHarmless := f.KeepsRunning(e.Worker) || isResent
 		isExcused := unrelated[i] || (mayBeHarmless && f.Profile.Unguarded[e.Site])
-		// The keys of a lock and of its data may be so alike that their requests have one site.
-		onlyAsksForLock := f.TouchesLock(i) && len(e.Objects) == 1 && !e.Does(trace.Script)
-		if !e.Write || !f.Profile.Guarded[e.Site] || isExcused || onlyAsksForLock || isPreamble(f, i) {
+		if !e.Write || !f.WritesData(i) || !f.Profile.Guarded[e.Site] || isExcused || isPreamble(f, i) {
 			continue
 		}
 		if evidence := afterFailedAttempt(f, i, "made a write that it otherwise makes"); evidence != nil {
@@ -189,8 +187,7 @@ func updateWithoutLock(f *facts.Facts) *Evidence {
 	const maxCandidates = 50 // each costs a pass over the run
 	all := slices.Concat(f.Interleavings(), f.ThreadInterleavings())
 	for _, x := range all[:min(len(all), maxCandidates)] {
-		mayOverwrite := x.Write.Writes && !x.Write.Conditional
-		if !mayOverwrite || f.IsLocked(x.Read.Event) {
+		if !x.Write.Overwrites() || f.IsLocked(x.Read.Event) {
 			continue
 		}
 		writes := []int{x.Write.Event, x.Between.Event}
@@ -220,10 +217,9 @@ func mayHaveLocked(f *facts.Facts, write int) bool {
 	if f.IsLocked(write) || (f.Profile.GuardsChecked() && f.HasAcquired(worker, write)) {
 		return true
 	}
-	changedBy, hasKey := map[trace.Location][]trace.Hash{}, map[int]bool{}
-	for _, a := range f.Accesses {
-		hasKey[a.Event] = true
-		if !a.ByWorker() || f.Events[a.Event].Worker != worker || a.Verb.Has(trace.Read) || f.TouchesLock(a.Event) {
+	changedBy := map[trace.Location][]trace.Hash{}
+	for _, a := range f.UsesOfKeys() {
+		if f.Events[a.Event].Worker != worker || a.Verb.Has(trace.Read) || !f.UsesData(a.Event) {
 			continue
 		}
 		e := &f.Events[a.Event]
@@ -239,7 +235,7 @@ func mayHaveLocked(f *facts.Facts, write int) bool {
 	}
 	for i := range write {
 		e := &f.Events[i]
-		isKeyless := e.Kind == trace.Redis && !hasKey[i] && !e.Got(trace.NoScript)
+		isKeyless := e.Kind == trace.Redis && len(f.UsesOf(i)) == 0 && !e.Got(trace.NoScript)
 		locksOwnRows := len(e.Rows) > 0 && e.Does(trace.LockRows) && !e.InTransaction && keepsNobodyOut(f, i)
 		asksDatabase := e.Does(trace.Lock) && !locksOwnRows && !(e.AllRows && e.Write && e.NoEffect)
 		if e.Worker == worker && (asksDatabase || isKeyless) {

@@ -50,8 +50,8 @@ func mayClaim(f *facts.Facts, event int) bool {
 	if e.Kind != trace.Redis {
 		return mayChangeData(e)
 	}
-	leavesKey := func(a trace.Access) bool { return a.Event == event && a.Exists() }
-	return e.Does(trace.Script) && !f.TouchesLock(event) && slices.ContainsFunc(f.Accesses, leavesKey)
+	leavesKey := func(u facts.Use) bool { return u.Exists() }
+	return e.Does(trace.Script) && f.UsesData(event) && slices.ContainsFunc(f.UsesOf(event), leavesKey)
 }
 
 // keepsNobodyOut reports whether a statement has changed only rows that no other worker changes, as the claim of

@@ -97,7 +97,7 @@ func waitsFor(f *facts.Facts, h *facts.Hold, end time.Duration) (request int, wa
 		isPrompt := e.Answered > 0 && e.Answered < e.At+trace.ReplyTime // a blocking pop is a wait, and no work
 		switch {
 		case e.Worker != h.Worker:
-		case e.Write && !f.TouchesLock(i) && isPrompt && !f.IsBackground(h, i):
+		case e.Write && f.WritesData(i) && isPrompt && !f.IsBackground(h, i):
 			wanted = nil
 		case wanted == nil && e.Thread == f.Events[h.Acquire].Thread && f.IsRefused(i):
 			request, wanted = i, f.HolderThroughout(i, end)

@@ -121,24 +121,22 @@ func keepsRows(e *trace.Event) bool {
 
 func rowChanges(t *trace.Trace) (all []*change) {
 	keys := newRowKeys()
-	for i := range t.Events {
-		e := &t.Events[i]
-		if !e.Kind.IsSQL() || keepsRows(e) {
+	for _, u := range usesOfTables(t) {
+		e := &t.Events[u.Event]
+		if keepsRows(e) {
 			continue
 		}
-		base := change{Event: e, event: i, at: e.End(), store: LeaseRow}
-		if slices.ContainsFunc(t.Faults, func(f trace.Fault) bool { return f.Event == i && f.Is(trace.SlowReply) }) {
+		base := change{Event: e, event: u.Event, commit: u.Commit, at: e.End(), store: LeaseRow}
+		isSlow := func(f trace.Fault) bool { return f.Event == u.Event && f.Is(trace.SlowReply) }
+		if slices.ContainsFunc(t.Faults, isSlow) {
 			base.at = e.At
 		}
 		for k := range e.Rows {
-			if row := &e.Rows[k]; row.Fate == trace.Committed && row.Change != trace.Truncated {
+			if row := &e.Rows[k]; row.Table == u.Table && row.Fate == trace.Committed && row.Change != trace.Truncated {
 				all = append(all, base.ofRow(t, row, keys.of(row)))
 			}
 		}
-		if len(e.Written) == 0 || reportsRows(t, e) {
-			continue
-		}
-		if base.commit = commitOf(t, i); base.commit >= 0 {
+		if u.Commit >= 0 && slices.Index(e.Written, u.Table) == 0 && !reportsRows(t, e) {
 			all = append(all, base.ofTable(t))
 		}
 	}
@@ -169,9 +167,6 @@ func (c change) ofTable(t *trace.Trace) *change {
 	return &c
 }
 
-// IsCommitted reports whether a statement is known to have been committed.
-func (f *Facts) IsCommitted(statement int) bool { return commitOf(f.Trace, statement) >= 0 }
-
 // CommitOf returns the request that has committed the transaction of an event, or -1 if there is none.
 func (f *Facts) CommitOf(event int) int {
 	if !f.Events[event].InTransaction {
@@ -200,13 +195,10 @@ func memberKey(set trace.Key, token string) trace.Key {
 // memberChanges returns the changes of sorted sets. The trace has no scores, so the request's times stand for them.
 // It does not have the types of keys either, so any key in which a script leaves tokens may be a set.
 func memberChanges(t *trace.Trace, locks map[trace.Location]bool) (all []*change) {
-	members := map[trace.Location][]string{}
-	for i := range t.Accesses {
-		a := &t.Accesses[i]
-		before := members[a.Location]
-		members[a.Location] = a.Tokens
+	for _, a := range usesOfKeys(t) {
+		before := a.before.Tokens
 		mayBeSet := a.Verb.Has(trace.SortedSet|trace.Script) && len(before)+len(a.Tokens) > 0
-		if !a.ByWorker() || !mayBeSet || a.Verb.Has(trace.Read) || locks[a.Location] {
+		if !mayBeSet || a.Verb.Has(trace.Read) || locks[a.Location] {
 			continue
 		}
 		base := change{Event: &t.Events[a.Event], event: a.Event, commit: a.Event, at: a.At, store: SetMember}

@@ -1,27 +1,11 @@
 package facts
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
-
-// Use is a request's use of some data.
-type Use struct {
-	Event int
-	// Reads and Writes are both false if the effect is not known, as for a script that leaves a key as it was.
-	Reads, Writes bool
-	// Conditional is true for a write with NX, which cannot overwrite anything.
-	Conditional bool
-	// Futile is true for a write that has changed no value, as UPDATE 0 and EXPIRE, or that was rolled back.
-	Futile bool
-	// Table is empty unless the data is a table.
-	Table string
-}
-
-// MayWrite reports whether a use is not known to leave the data as it was.
-func (u Use) MayWrite() bool { return !u.Reads && !u.Futile }
 
 // Data lists, in order, the uses of one table, one file, one field of a hash, or one other key that is no lock.
 type Data []Use
@@ -54,29 +38,26 @@ func (f *Facts) Data() []Data {
 	if f.data != nil {
 		return f.data
 	}
-	index := map[dataID]int{}
-	add := func(id dataID, use Use) {
-		if _, ok := index[id]; !ok {
-			index[id] = len(f.data)
-			f.data = append(f.data, nil)
+	index, fields := map[dataID]int{}, f.fieldsOfHashes()
+	for _, use := range f.Uses() {
+		if !use.IsData() {
+			continue
 		}
-		f.data[index[id]] = append(f.data[index[id]], use)
-	}
-	f.eachUseOfKeys(add)
-	addTables := f.useOfTables(add)
-	for i := range f.Events {
-		e := &f.Events[i]
-		switch {
-		case f.TouchesLock(i):
-		case e.Kind.IsCall():
-			add(dataID{kind: e.Kind}, Use{Event: i, Reads: !e.Write})
-		case e.Kind == trace.File && e.Does(trace.Read|trace.Overwrite) && !f.beginsWrite(i):
-			use := Use{Event: i, Reads: e.Does(trace.Read), Writes: e.Does(trace.Overwrite)}
-			for _, name := range f.FilesOf(i) {
-				add(dataID{kind: e.Kind, name: name}, use)
+		id, used := dataID{kind: f.Events[use.Event].Kind, name: use.Table + use.File}, []trace.Hash{0}
+		if use.Access != nil {
+			id.kind, id.location = trace.Redis, use.Location
+			if all := fields[use.Location]; all != nil && use.Fields == nil {
+				used = all
+			} else if all != nil {
+				used = use.Fields
 			}
-		case e.Kind.IsSQL():
-			addTables(i)
+		}
+		for _, id.field = range used {
+			if _, ok := index[id]; !ok {
+				index[id] = len(f.data)
+				f.data = append(f.data, nil)
+			}
+			f.data[index[id]] = append(f.data[index[id]], use)
 		}
 	}
 	unchecked := slices.DeleteFunc(slices.Clone(f.data), f.isCheckedData)
@@ -102,68 +83,23 @@ func (f *Facts) FilesOf(event int) []string {
 	return f.moved
 }
 
-// eachUseOfKeys calls add for each use of a key or of a field. A hash that any worker reads as a whole is one piece
-// of data. In any other hash, a command without fields uses each field that the run names.
-func (f *Facts) eachUseOfKeys(add func(dataID, Use)) {
+// fieldsOfHashes returns the fields that the run names in each hash, all of which a command without fields uses. It
+// leaves out a hash that any worker reads as a whole, which is one piece of data.
+func (f *Facts) fieldsOfHashes() map[trace.Location][]trace.Hash {
 	const maxFields = 64 // bounds the cost of commands on a whole hash
 	fields, isReadWhole := map[trace.Location][]trace.Hash{}, map[trace.Location]bool{}
-	for _, a := range f.Accesses {
-		if a.ByWorker() && a.Verb.Has(trace.Read) && a.Fields == nil {
-			isReadWhole[a.Location] = true
+	for _, u := range f.UsesOfKeys() {
+		if u.Verb.Has(trace.Read) && u.Fields == nil {
+			isReadWhole[u.Location] = true
 		}
-		for _, field := range a.Fields {
-			if known := fields[a.Location]; len(known) < maxFields && !slices.Contains(known, field) {
-				fields[a.Location] = append(known, field)
+		for _, field := range u.Fields {
+			if known := fields[u.Location]; len(known) < maxFields && !slices.Contains(known, field) {
+				fields[u.Location] = append(known, field)
 			}
 		}
 	}
-	uses := f.usesOfAccesses()
-	for i, a := range f.Accesses {
-		if !a.ByWorker() || f.TouchesLock(a.Event) || f.IsBrokerTraffic(a.Event) {
-			continue
-		}
-		used := a.Fields
-		switch {
-		case isReadWhole[a.Location], fields[a.Location] == nil:
-			used = []trace.Hash{0}
-		case used == nil:
-			used = fields[a.Location]
-		}
-		for _, field := range used {
-			add(dataID{kind: trace.Redis, location: a.Location, field: field}, uses[i])
-		}
-	}
-}
-
-// usesOfAccesses returns what each access does. A script shows only by its result: it writes a key once it has
-// changed the key, and otherwise reads a key that stays missing.
-func (f *Facts) usesOfAccesses() []Use {
-	type call struct {
-		shape trace.Hash
-		key   trace.Location
-	}
-	uses := make([]Use, len(f.Accesses))
-	latest, changes := map[trace.Location]*trace.Access{}, map[call]bool{}
-	for i := range f.Accesses {
-		a := &f.Accesses[i]
-		previous := cmp.Or(latest[a.Location], &trace.Access{PTTL: trace.Missing})
-		latest[a.Location] = a
-		reads := a.Verb.Has(trace.Read)
-		uses[i] = Use{Event: a.Event, Reads: reads, Writes: !reads, Conditional: a.Exclusive}
-		isRefused := a.ByWorker() && (f.ChangesNothing(a.Event) || (a.Exclusive && f.Events[a.Event].Got(trace.False)))
-		keepsValue := a.Verb == trace.Expire && a.Exists() // as when a framework touches a session
-		if isRefused || keepsValue {
-			uses[i].Writes, uses[i].Futile = false, true
-		}
-		if !a.ByWorker() || !a.Verb.Has(trace.Script) {
-			continue
-		}
-		c := call{f.Events[a.Event].Shape, a.Location}
-		hasOtherContents := a.Changed || !slices.Equal(previous.Tokens, a.Tokens)
-		changes[c] = changes[c] || previous.Exists() != a.Exists() || hasOtherContents
-		uses[i].Reads, uses[i].Writes = !changes[c] && !a.Exists(), changes[c]
-	}
-	return uses
+	maps.DeleteFunc(fields, func(l trace.Location, _ []trace.Hash) bool { return isReadWhole[l] })
+	return fields
 }
 
 // beginsWrite reports whether an event is only the file read that SQLite makes at the start of a write.
@@ -270,6 +206,18 @@ func (f *Facts) DuplicateJob() (first, second int) { return f.duplicate(requestH
 // requestHash identifies a request with its values.
 func requestHash(e *trace.Event) trace.Hash { return 31*e.Content + e.Parameters }
 
+// workHash is [requestHash] without the commands of a pipeline that use a lock, whose tokens always differ.
+func (f *Facts) workHash(event int) (id trace.Hash) {
+	e, lock := &f.Events[event], f.LockAt(event)
+	if lock.IsZero() || e.Parts == nil {
+		return requestHash(e)
+	}
+	for _, part := range e.Parts {
+		id = 31*id + trace.HashOf(part.Shown)*trace.Hash(count(!slices.Contains(part.Objects, lock.Name)))
+	}
+	return id
+}
+
 // duplicate skips the writes whose kind is [Profile.Repeatable].
 func (f *Facts) duplicate(kindOf func(*trace.Event) trace.Hash) (first, second int) {
 	if f.PrintedTwice() {
@@ -282,11 +230,11 @@ func (f *Facts) duplicate(kindOf func(*trace.Event) trace.Hash) (first, second i
 	seen := map[trace.Hash]int{}
 	for i := range f.Events {
 		e := &f.Events[i]
-		adds := e.Write && e.Does(trace.Add) && !e.NoEffect && !f.TouchesLock(i) && !f.IsBrokerTraffic(i)
+		adds := e.Write && e.Does(trace.Add) && !e.NoEffect && f.WritesData(i) && !f.IsBrokerTraffic(i)
 		if !adds || f.Profile.Repeatable[kindOf(e)] || !f.IsChecked(i) {
 			continue
 		}
-		id := requestHash(e)
+		id := f.workHash(i)
 		if first, ok := seen[id]; ok && f.Events[first].Worker != e.Worker {
 			return first, i
 		}

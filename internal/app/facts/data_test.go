@@ -15,6 +15,7 @@ import (
 
 func TestDataCases(t *testing.T) {
 	textcase.Check(t, "testdata/data", textcase.Views{
+		"uses": showUses,
 		"data": showData, "threads": showThreadInterleavings, "duplicate": showDuplicate, "lines": showSourceLines,
 		"work": showWork, "undone": showUndone, "buffered": showBuffered, "unreported": showUnreported,
 		"succeeds": showSucceeds, "handling": showHandling,
@@ -62,6 +63,25 @@ func describeUses(f *facts.Facts, uses ...facts.Use) string {
 		texts = append(texts, fmt.Sprintf("%s w%d %s", textcase.Time(e.At), e.Worker, verb))
 	}
 	return strings.Join(texts, ", ")
+}
+
+// showUses lists what the requests with a lock use beside it, and the keys whose class is unclear.
+func showUses(f *facts.Facts) (lines []string) {
+	classes := map[facts.Class]string{
+		facts.ClassAuxiliary: "auxiliary", facts.ClassBroker: "broker", facts.ClassData: "data",
+	}
+	for _, u := range f.Uses() {
+		if u.Class == facts.ClassLock || !f.TouchesLock(u.Event) {
+			continue
+		}
+		name := u.Table
+		if u.Access != nil {
+			name = u.Key.Shown
+		}
+		lines = append(lines, fmt.Sprintf("%s %s (%s), work: %v",
+			describeUses(f, u), name, classes[u.Class], f.IsWork(u.Event)))
+	}
+	return append(lines, "unclear: "+cmp.Or(strings.Join(f.Profile.Unclear, ", "), "none"))
 }
 
 func showData(f *facts.Facts) (lines []string) {

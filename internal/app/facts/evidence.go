@@ -56,11 +56,11 @@ func (f *Facts) Competes() bool {
 }
 
 // scriptsShareCheckedKey reports whether the scripts of two workers use one key that is no lock, together with
-// checked data. [Facts.Data] leaves out a script that also sets a key like a lock.
+// checked data. [Facts.Data] lacks what a script writes only when it sets a key like a lock.
 func (f *Facts) scriptsShareCheckedKey() bool {
 	workers := map[trace.Location]int{}
-	for _, a := range f.Accesses {
-		if !a.ByWorker() || !a.Verb.Has(trace.Script) || !f.IsChecked(a.Event) || f.Profile.isLockAt(a.Location) {
+	for _, a := range f.UsesOfKeys() {
+		if !a.Verb.Has(trace.Script) || !f.IsChecked(a.Event) || a.Class == ClassLock {
 			continue
 		}
 		worker := f.Events[a.Event].Worker

@@ -36,6 +36,8 @@ type Facts struct {
 	Refused []int
 	// locks has the key of each request that touches a lock.
 	locks map[int]trace.Key
+	// lockKeys has the keys of Redis that are locks.
+	lockKeys map[trace.Location]bool
 
 	// stored is nil if the facts have no lock of a database.
 	stored *Facts
@@ -46,11 +48,13 @@ type Facts struct {
 	goal *Goal
 
 	// These are computed when they are first needed.
-	refusedSet map[int]bool
-	lineSites  map[string]map[trace.Hash]bool
-	data       []Data
-	moved      []string
-	damaged    *bool
+	refusedSet  map[int]bool
+	lineSites   map[string]map[trace.Hash]bool
+	uses        []Use
+	usesByEvent [][]Use
+	data        []Data
+	moved       []string
+	damaged     *bool
 }
 
 // Examine returns the facts of a trace.
@@ -99,7 +103,7 @@ func (f *Facts) OtherHolds() []*Hold {
 // LockAt returns the lock that a request touches, or the zero key.
 func (f *Facts) LockAt(event int) trace.Key { return f.locks[event] }
 
-// TouchesLock reports whether a request touches any lock.
+// TouchesLock reports whether a request touches any lock. It may also use data; see [Facts.UsesData].
 func (f *Facts) TouchesLock(event int) bool { return !f.locks[event].IsZero() }
 
 // Mentions reports whether a request names a lock or touches it.

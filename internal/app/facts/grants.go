@@ -18,7 +18,7 @@ type keyState struct {
 // findGrants derives holds from the tokens that appear in the given keys and disappear from them. It treats
 // each server separately; [Facts.joinQuorums] combines the servers.
 func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts {
-	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}}
+	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}, lockKeys: keys}
 	states := map[trace.Location]*keyState{}
 	for i := range t.Accesses {
 		a := &t.Accesses[i]

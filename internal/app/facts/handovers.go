@@ -11,7 +11,7 @@ import (
 // TakesJob reports whether a request has taken an element from a queue, or may have done so without getting the reply.
 func (f *Facts) TakesJob(event int) bool {
 	e := &f.Events[event]
-	if !e.Does(trace.Take) || e.Got(trace.False) || f.TouchesLock(event) {
+	if !e.Does(trace.Take) || e.Got(trace.False) || !f.UsesData(event) {
 		return false
 	}
 	return e.Answered > 0 || slices.ContainsFunc(f.Faults, func(fault trace.Fault) bool {

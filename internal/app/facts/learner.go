@@ -91,6 +91,8 @@ func (l *Learner) finishProfile() {
 		delete(l.profile.Claims, pattern)
 		l.profile.Others[pattern] = Other{Role: RoleUnchecked}
 	}
+	l.profile.learnClasses(l.runs)
+	l.candidates.Classes = l.profile.Classes
 	clear(l.profile.Guarded)
 	clear(l.profile.Unguarded)
 	for _, run := range l.runs {

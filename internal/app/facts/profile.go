@@ -2,6 +2,8 @@ package facts
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -28,6 +30,10 @@ type Profile struct {
 	// Others has the keys that are set like locks but serve another purpose, by their pattern.
 	Others map[string]Other `json:",omitempty"`
 
+	// Classes has, by its pattern, the class that a key or a table has if a request uses it together with a lock.
+	Classes map[string]Class `json:",omitempty"`
+	// Unclear names the keys that count as auxiliary, but may be data that is only written together with a lock.
+	Unclear []string `json:",omitempty"`
 	// Checked has the [trace.Hashes.Site] of each request and line that concerns what the invariant reads.
 	Checked map[trace.Hash]bool
 	// WritesChecked is true if any of those requests is a write.
@@ -117,6 +123,10 @@ type Other struct {
 }
 
 func (p *Profile) isOther(key trace.Key) bool { return p.Others[key.Pattern].Role != "" }
+
+func (p *Profile) anyLock(match func(Lock) bool) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(p.Locks)), match)
+}
 
 // LockOf returns how the lock of a hold is used.
 func (f *Facts) LockOf(h *Hold) Lock { return f.Profile.Locks[h.Key.Pattern] }

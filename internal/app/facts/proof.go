@@ -52,13 +52,11 @@ func (f *Facts) LikelyLocks() (keys []trace.Key) {
 }
 
 // HasLikelyLock reports whether any key is used as a lock is.
-func (p *Profile) HasLikelyLock() bool {
-	for _, lock := range p.Locks {
-		if lock.isLikely() {
-			return true
-		}
-	}
-	return false
+func (p *Profile) HasLikelyLock() bool { return p.anyLock(Lock.isLikely) }
+
+// HasProvenLock reports whether [Facts.IsProvenLock] holds for any key.
+func (p *Profile) HasProvenLock() bool {
+	return len(p.Declared) > 0 || p.anyLock(func(l Lock) bool { return l.Proven })
 }
 
 // learn adds what a hold and the workers that it has refused show.
@@ -181,7 +179,7 @@ func (f *Facts) isAttempt(request int, h *Hold) bool {
 // makes this write without the lock. Every write follows a key that is not released, so that proves nothing.
 func (f *Facts) writesOnlyWhileHeld(h *Hold, event int) bool {
 	write := &f.Events[event]
-	if h.End < 0 || !write.Write || write.Thread != f.Events[h.Acquire].Thread || f.TouchesLock(event) {
+	if h.End < 0 || !write.Write || write.Thread != f.Events[h.Acquire].Thread || !f.WritesData(event) {
 		return false
 	}
 	for i := range f.Events {

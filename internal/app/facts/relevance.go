@@ -43,7 +43,7 @@ func (f *Facts) guardOf(h *Hold) (guard Guard) {
 	}
 	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At <= until; i++ {
 		switch e := &f.Events[i]; {
-		case e.Worker != h.Worker || e.IsStartup() || f.LockAt(i) == h.Key:
+		case e.Worker != h.Worker || e.IsStartup() || (f.LockAt(i) == h.Key && !f.UsesData(i)):
 		case f.IsChecked(i): // the work may also set a marker, which looks like a lock
 			return guardsChecked
 		case f.IsWork(i):
@@ -130,22 +130,12 @@ func (f *Facts) Unfocused() *Facts {
 
 // GuardsChecked reports whether any lock is known to be held while the data of the invariant is used.
 func (p *Profile) GuardsChecked() bool {
-	for _, lock := range p.Locks {
-		if lock.relevance() == guardsChecked {
-			return true
-		}
-	}
-	return false
+	return p.anyLock(func(l Lock) bool { return l.relevance() == guardsChecked })
 }
 
 // HasGuardingLease reports whether a lock that its holders release guards the data of the invariant.
 func (p *Profile) HasGuardingLease() bool {
-	for _, lock := range p.Locks {
-		if lock.IsLease() && lock.relevance() == guardsChecked {
-			return true
-		}
-	}
-	return false
+	return p.anyLock(func(l Lock) bool { return l.IsLease() && l.relevance() == guardsChecked })
 }
 
 // UnrelatedRequests returns the requests that cannot have affected the invariant. They concern unrelated locks, or
@@ -163,16 +153,16 @@ func (f *Facts) UnrelatedRequests() map[int]bool {
 			unrelated[use.Event] = !matters && (wasUnrelated || !isSeen)
 		}
 	}
-	// [Facts.Data] lacks the keys that a script or a pipeline uses together with a lock.
+	// A request for a lock's auxiliary key, such as the wait for a signal, is as relevant as the lock.
 	besideLock := map[trace.Location]bool{}
-	for _, a := range f.Accesses {
-		if a.ByWorker() && f.TouchesLock(a.Event) && !unrelated[a.Event] {
-			besideLock[a.Location] = true
+	for _, u := range f.UsesOfKeys() {
+		if f.TouchesLock(u.Event) && !unrelated[u.Event] {
+			besideLock[u.Location] = true
 		}
 	}
-	for _, a := range f.Accesses {
-		if besideLock[a.Location] {
-			delete(unrelated, a.Event)
+	for _, u := range f.UsesOfKeys() {
+		if besideLock[u.Location] {
+			delete(unrelated, u.Event)
 		}
 	}
 	// The query that decides about a claim counts as a read of data, but is as relevant as the lock.

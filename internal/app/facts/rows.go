@@ -8,17 +8,17 @@ import (
 
 // What an SQL request has changed follows from the rows that the server has reported, or else from its command tags.
 
-// useOfTables returns a function that calls add for each table that an SQL request uses. A request that has changed
-// nothing uses the tables that its site changes at other times, as through a function or a view.
-func (f *Facts) useOfTables(add func(dataID, Use)) func(event int) {
+// usesOfTables returns a use for each table of each SQL request. A request that has changed nothing uses the tables
+// that its site changes at other times, as through a function or a view.
+func usesOfTables(t *trace.Trace) (all []Use) {
 	written := map[trace.Hash][]string{}
-	for i := range f.Events {
-		if e := &f.Events[i]; len(e.Written) > len(written[e.Site]) {
+	for i := range t.Events {
+		if e := &t.Events[i]; len(e.Written) > len(written[e.Site]) {
 			written[e.Site] = e.Written
 		}
 	}
-	return func(event int) {
-		e := &f.Events[event]
+	for i := range t.Events {
+		e := &t.Events[i]
 		tables := slices.Clip(e.Tables())
 		for _, table := range written[e.Site] {
 			if e.NoEffect && !slices.Contains(tables, table) {
@@ -26,14 +26,15 @@ func (f *Facts) useOfTables(add func(dataID, Use)) func(event int) {
 			}
 		}
 		for _, table := range tables {
-			add(dataID{kind: e.Kind, name: table}, f.useOfTable(event, table))
+			all = append(all, useOfTable(t, i, table))
 		}
 	}
+	return all
 }
 
-func (f *Facts) useOfTable(event int, table string) Use {
-	e := &f.Events[event]
-	use := Use{Event: event, Table: table, Reads: !e.MayWrite}
+func useOfTable(t *trace.Trace, event int, table string) Use {
+	e := &t.Events[event]
+	use := Use{Event: event, Table: table, Reads: !e.MayWrite, Commit: -1}
 	switch {
 	case use.Reads:
 	case e.NoEffect, e.AllRows && isRolledBack(e):
@@ -43,6 +44,14 @@ func (f *Facts) useOfTable(event int, table string) Use {
 	default:
 		use.Writes = slices.Contains(e.Written, table)
 		use.Reads = !use.Writes && e.AllRows && !e.Does(trace.Define)
+	}
+	if use.Writes || slices.Contains(e.Written, table) {
+		use.Commit = commitOf(t, event)
+	}
+	for _, row := range e.Rows { // the worker may never have got that answer
+		if use.Commit < 0 && row.Table == table && row.Fate == trace.Committed {
+			use.Commit = row.EndedBy
+		}
 	}
 	return use
 }
@@ -59,7 +68,7 @@ func (f *Facts) mayLeaveChange(event int) bool {
 	case !e.Works() || e.NoEffect:
 		return false
 	case e.AllRows && len(e.Rows) > 0:
-		return f.HasCommittedRow(event)
+		return slices.ContainsFunc(e.Rows, func(r trace.Row) bool { return r.Fate == trace.Committed })
 	case !e.InTransaction:
 		return true
 	}
@@ -114,10 +123,4 @@ func (f *Facts) sharesRow(uses Data) bool {
 		}
 	}
 	return false
-}
-
-// HasCommittedRow reports whether the server has reported a request's change as committed, even if its worker has
-// never got that answer.
-func (f *Facts) HasCommittedRow(event int) bool {
-	return slices.ContainsFunc(f.Events[event].Rows, func(r trace.Row) bool { return r.Fate == trace.Committed })
 }

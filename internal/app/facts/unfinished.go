@@ -159,7 +159,7 @@ func (f *Facts) KeepsAway(u *Unfinished, worker int) (staysAway bool) {
 			continue
 		}
 		action, _ := f.ActionAt(i)
-		goesOn := action == Acquires || (e.Checked && e.Write && !e.NoEffect && !f.TouchesLock(i))
+		goesOn := action == Acquires || (e.Checked && e.Write && !e.NoEffect && f.WritesData(i))
 		staysAway = slices.Contains(e.Objects, u.object) || (staysAway && !goesOn)
 		if f.goal != nil && e.Works() && !f.goal.known[stepOf(e)] {
 			return false

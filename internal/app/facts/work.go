@@ -9,14 +9,13 @@ import (
 
 // IsWork reports whether an event prints a line, or may change anything but a lock.
 func (f *Facts) IsWork(event int) bool {
-	e := &f.Events[event]
-	return e.Kind == trace.Output || (e.Works() && !f.TouchesLock(event))
+	return f.Events[event].Kind == trace.Output || f.WritesData(event)
 }
 
 // IsCertainWork reports whether an event prints a line, or is known to change anything but a lock.
 func (f *Facts) IsCertainWork(event int) bool {
 	e := &f.Events[event]
-	return e.Kind == trace.Output || (e.Write && !f.TouchesLock(event))
+	return e.Kind == trace.Output || (e.Write && f.WritesData(event))
 }
 
 // NeedsLock reports whether an event is work that the runs without faults do only under a lock.

@@ -56,10 +56,10 @@ func (r *earlyResumes) observe(o *outcome) {
 
 func (r *earlyResumes) next() (result, error) { return result{plans: r.plans}, nil }
 
-// lastReadBefore returns the last request before a point that touches no lock, if there is one.
+// lastReadBefore returns the last request before a point that uses more than a lock, if there is one.
 func (p point) lastReadBefore() []point {
 	for q := range p.earlierRequests {
-		if !q.TouchesLock(q.event) {
+		if q.UsesData(q.event) {
 			return []point{q}
 		}
 	}

@@ -329,7 +329,7 @@ func (p point) closingWrite(after int) (_ point, ok bool) {
 		return p, true
 	}
 	for i := after + 1; i < len(p.Events); i++ {
-		if e := &p.Events[i]; e.Worker == p.request().Worker && e.Write && !p.TouchesLock(i) {
+		if e := &p.Events[i]; e.Worker == p.request().Worker && e.Write && p.WritesData(i) {
 			return p.at(i), true
 		}
 	}

@@ -52,7 +52,7 @@ func asksForMore(f *facts.Facts, requests facts.Polls, from time.Duration) bool 
 	for i := range f.Events {
 		e := &f.Events[i]
 		switch findsNothing := e.Got(trace.False|trace.Unchanged) || (e.Write && requests.ChangesNothing(i)); {
-		case e.Answered <= 0 || f.TouchesLock(i):
+		case e.Answered <= 0 || !f.UsesData(i):
 		case !findsNothing:
 			foundWork[e.Site] = true
 		case e.At >= from && foundWork[e.Site]:

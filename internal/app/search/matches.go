@@ -107,5 +107,5 @@ func exchanges(f *facts.Facts) (all []exchange) {
 }
 
 func touchesOnly(f *facts.Facts, event int, key trace.Key) bool {
-	return !slices.ContainsFunc(f.Accesses, func(a trace.Access) bool { return a.Event == event && a.Key != key })
+	return !slices.ContainsFunc(f.UsesOf(event), func(u facts.Use) bool { return u.Access != nil && u.Key != key })
 }

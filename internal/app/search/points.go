@@ -53,7 +53,7 @@ func (n *planner) pointsOf(runs ...*outcome) (kept []point) {
 		run := n.firstPoint(o)
 		first, last, polls := map[class]int{}, map[class]int{}, run.Polls()
 		isEmptyPoll := func(i int) bool {
-			return n.profile.Workload.Loops() && run.Events[i].Write && !run.TouchesLock(i) && polls.ChangesNothing(i)
+			return n.profile.Workload.Loops() && run.Events[i].Write && run.WritesData(i) && polls.ChangesNothing(i)
 		}
 		for i := range run.Events {
 			p := run.at(i)
@@ -236,7 +236,7 @@ func (p point) slack() time.Duration {
 // as a second thread does.
 func (p point) hasParallelWork() bool {
 	e, h := p.request(), p.hold()
-	if h == nil || p.TouchesLock(p.event) {
+	if h == nil || !p.UsesData(p.event) {
 		return false
 	}
 	for i := h.Acquire + 1; i < len(p.Events) && p.Events[i].At <= h.To; i++ {

@@ -110,12 +110,12 @@ func (p point) releasesEarly() bool {
 
 // readsForWrite reports whether the request is a holder's last read before it changes data.
 func (p point) readsForWrite() bool {
-	if p.isUnlocked() || p.TouchesLock(p.event) || p.writesData() {
+	if p.isUnlocked() || !p.UsesData(p.event) || p.writesData() {
 		return false
 	}
 	for i := p.event + 1; i < len(p.Events) && p.Events[i].At <= p.hold().To; i++ {
 		next := p.at(i)
-		if next.request().Worker == p.request().Worker && next.isTarget() && !p.TouchesLock(i) && !p.IsBrokersOwn(i) {
+		if next.request().Worker == p.request().Worker && next.isTarget() && p.UsesData(i) && !p.IsBrokersOwn(i) {
 			return next.writesData()
 		}
 	}
@@ -125,7 +125,7 @@ func (p point) readsForWrite() bool {
 // tendsLock reports whether the request checks, renews or releases a lock, or asks for it in vain.
 func (p point) tendsLock() bool { return p.TouchesLock(p.event) && !p.acquires() }
 
-func (p point) writesData() bool { return p.request().Works() && !p.TouchesLock(p.event) }
+func (p point) writesData() bool { return p.WritesData(p.event) }
 
 // leavesWork reports whether a holder has yet to act on the request's reply.
 func (p point) leavesWork() bool { return !p.releases() && !p.writesData() }

@@ -56,6 +56,7 @@ const (
 	UnlimitedWork   judge.Reason = "unlimited-work"
 	UndecidedRun    judge.Reason = "undecided-run"
 	NothingCompared judge.Reason = "nothing-compared"
+	UnclearKey      judge.Reason = "unclear-key"
 )
 
 // The reasons why a search has left something untested.
@@ -160,6 +161,8 @@ var wording = map[judge.Reason]string{
 		"State an invariant with --check or --once, or name the lock with --lock-key",
 	NoContention: "no worker ever found a lock taken, or used the checked data of another worker. " +
 		"Make at least two workers compete for the same item. If data is taken for a lock, name it with --data-key",
+	UnclearKey: "holders write %s only together with their lock, so it may be their work or a part of the lock. " +
+		"If it is data, name it with --data-key. Or state what must hold with --check",
 	NoFaults: "no fault was injected, because the first workers made no request before they ended. " +
 		"If --for is set, make it longer",
 	FaultsMissed: "%d of %d faults were never injected, because the workers did not make the requests " +

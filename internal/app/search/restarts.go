@@ -70,7 +70,7 @@ func stateLeftBy(f *facts.Facts, worker int) string {
 		e := &f.Events[i]
 		isChange := e.Checked
 		if e.IsRequest() {
-			onlyTendsLock := f.TouchesLock(i) && !f.ChangesHold(i)
+			onlyTendsLock := !f.UsesData(i) && !f.ChangesHold(i)
 			isChange = isTurn(e) && mayChange(f, i) && !onlyTendsLock && !f.IsBrokersOwn(i)
 		}
 		if isChange && e.Worker == worker {

@@ -70,7 +70,7 @@ func (g *program) pausesAcrossSweep() (result, error) {
 func (p point) lastUnlocked() (points []point) {
 	const count = 2
 	for q := range p.earlierRequests {
-		if !q.IsLocked(q.event) && !q.TouchesLock(q.event) {
+		if !q.IsLocked(q.event) && q.UsesData(q.event) {
 			points = append(points, q)
 		}
 		if len(points) == count {

@@ -100,7 +100,7 @@ func (c *secondFaults) observe(o *outcome) {
 		case !e.Write:
 		case c.isRecovery(p):
 			c.add(&c.recovery, place, p, c.rounds())
-		case isRetry && run.Profile.Fenced && !run.TouchesLock(i):
+		case isRetry && run.Profile.Fenced && run.WritesData(i):
 			c.add(&c.recovery, retry(place), p, []round{{plan.PauseBefore, long}})
 		}
 		if c.anywhere && (e.Works() || run.IsLocked(i)) {

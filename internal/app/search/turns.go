@@ -17,7 +17,7 @@ func turnsOf(f *facts.Facts) (turns []orders.Turn) {
 		site   orders.Hash
 	}
 	keys := map[int][]string{}
-	for _, a := range f.Accesses {
+	for _, a := range f.UsesOfKeys() {
 		keys[a.Event] = append(keys[a.Event], fmt.Sprintln(a.Server, keyID(a.Key)))
 	}
 	uncommitted := map[int][]string{}

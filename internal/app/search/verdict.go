@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/deployment"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
@@ -135,6 +136,8 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 		return reason{}
 	case e.whyUnproven().isSet():
 		return e.whyUnproven()
+	case len(p.profile.Unclear) > 0 && (p.Serial || (p.unchecked && p.profile.HasProvenLock())):
+		return because(UnclearKey, strings.Join(p.profile.Unclear, ", "))
 	case e.doubt.code == UncomparedData: // without the comparison, nothing shows whether the workers compete
 		return e.doubt
 	case len(p.LockKeys) > 0 && len(p.profile.Locks) == 0:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -101,13 +102,12 @@ func (r result) ticksBesideWork(events []int) bool {
 // may have only one such write, so that no period shows. It falls within a hold only by chance.
 func (r result) isHeartbeat(s series) bool {
 	for _, events := range s {
-		beat := &r.Events[events[0]]
-		at := slices.IndexFunc(r.Accesses, func(a trace.Access) bool { return a.Event == events[0] })
-		if at < 0 || r.Accesses[at].PTTL <= 0 || !r.Accesses[at].Verb.Has(trace.Set) || !r.hasOwnThread(beat) {
+		beat := r.UsesOf(events[0])[0]
+		if beat.Access == nil || beat.PTTL <= 0 || !beat.Verb.Has(trace.Set) || !r.hasOwnThread(&r.Events[beat.Event]) {
 			return false
 		}
-		isRead := func(a trace.Access) bool { return a.Key.Name == r.Accesses[at].Key.Name && a.Verb.Has(trace.Read) }
-		if slices.ContainsFunc(r.Accesses, isRead) {
+		isRead := func(u facts.Use) bool { return u.Key.Name == beat.Key.Name && u.Verb.Has(trace.Read) }
+		if slices.ContainsFunc(r.UsesOfKeys(), isRead) {
 			return false
 		}
 	}

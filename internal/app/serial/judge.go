@@ -106,8 +106,8 @@ func (m *Model) markChecked(t *trace.Trace, r result) {
 		}
 		return verdicts[name]
 	}
-	for _, a := range t.Accesses {
-		if a.ByWorker() && isCompared(a.Key.Name) {
+	for _, a := range r.UsesOfKeys() {
+		if isCompared(a.Key.Name) {
 			t.Events[a.Event].Checked = true
 		}
 	}

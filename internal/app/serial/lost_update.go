@@ -136,7 +136,7 @@ func (m *Model) mayBePartial(r result) bool {
 		hasFailed := r.Exit(worker).Status != 0
 		for i := range r.Events {
 			isError := r.Events[i].Worker == worker && r.Events[i].Got(trace.Failed)
-			if isError && !r.TouchesLock(i) {
+			if isError && r.UsesData(i) {
 				return true
 			}
 			hasFailed = hasFailed || isError
@@ -152,7 +152,7 @@ func (m *Model) mayBePartial(r result) bool {
 func (r result) changesOf(worker int) (sites []trace.Hash) {
 	for i := range r.Events {
 		e := &r.Events[i]
-		if e.Worker == worker && (e.Write || e.Does(trace.Commit)) && !r.TouchesLock(i) {
+		if e.Worker == worker && ((e.Write && r.WritesData(i)) || e.Does(trace.Commit)) {
 			sites = append(sites, e.Site)
 		}
 	}

@@ -61,11 +61,11 @@ func (m *Model) hasNewExpiry(run result) bool {
 		maps.DeleteFunc(expired, func(pattern string, _ bool) bool { return known[pattern] })
 	}
 	// A key that nobody asks for, such as a heartbeat, permits nothing.
-	isConsulted := func(a trace.Access) bool {
-		isUsers := a.ByWorker() && !isBrokers(run.Facts, a.Event)
-		return expired[a.Key.Pattern] && isUsers && (a.Exclusive || !a.Verb.Has(trace.Set|trace.Expire))
+	isConsulted := func(u facts.Use) bool {
+		isUsers := u.Class != facts.ClassBroker && !run.IsBrokersOwn(u.Event)
+		return expired[u.Key.Pattern] && isUsers && (u.Exclusive || !u.Verb.Has(trace.Set|trace.Expire))
 	}
-	return m.loops && slices.ContainsFunc(run.Accesses, isConsulted)
+	return m.loops && slices.ContainsFunc(run.UsesOfKeys(), isConsulted)
 }
 
 // expiredMarkers returns the patterns of the keys that have expired, and that nobody would have released.

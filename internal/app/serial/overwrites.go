@@ -58,12 +58,13 @@ func (w write) overlaps(other write) bool {
 // readBefore returns when the worker of a write has last read its target, unless it has made the same write since.
 func (r result) readBefore(w write) (at time.Duration, hasRead bool) {
 	own := &r.Events[w.event]
+	readsTarget := func(u facts.Use) bool { return u.Reads && u.Access != nil && u.Key.Name == w.target }
 	for i := w.event - 1; i >= max(0, w.event-trace.MaxLookback); i-- {
 		switch e := &r.Events[i]; {
 		case e.Worker != own.Worker || e.Kind != own.Kind || !slices.Contains(e.Objects, w.target):
 		case e.Does(trace.LockRows): // the query may have waited for the other write
 			return e.End(), true
-		case e.Does(trace.Read | trace.Select):
+		case e.Does(trace.Read | trace.Select), slices.ContainsFunc(r.UsesOf(i), readsTarget):
 			return e.At, true
 		case e.Site == own.Site && e.Write:
 			return 0, false

@@ -13,10 +13,9 @@ import (
 // rowsOf returns the items of each row that a run has changed for good. On a server that does not report its rows, each
 // statement that adds some stands for them.
 func (m masks) rowsOf(f *facts.Facts) (items []item) {
-	for i := range f.Events {
-		if tables := changedTables(f, i); tables != nil && isUnreportedInsert(f, i) && !f.Events[i].IsStartup() {
-			e := &f.Events[i]
-			row := trace.Row{RowID: trace.RowID{Table: tables[0]}, Change: trace.Inserted}
+	for _, u := range f.Uses() {
+		if e := &f.Events[u.Event]; u.Table != "" && u.Commit >= 0 && isUnreportedInsert(f, u.Event) && !e.IsStartup() {
+			row := trace.Row{RowID: trace.RowID{Table: u.Table}, Change: trace.Inserted}
 			row.Shown = nameOf(row)
 			row.Columns = []trace.Column{{Name: "statement", Text: fmt.Sprint("h", e.Content, e.Parameters)}}
 			items = append(items, m.itemsOfRow(row)...)

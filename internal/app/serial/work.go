@@ -94,7 +94,7 @@ func (r result) isStartup(event int) bool {
 // learnObjects adds the data that a run changes. What is left in a queue depends on when the run is stopped.
 func (m *Model) learnObjects(r reference) {
 	isQueue := map[string]bool{}
-	for _, a := range r.Accesses {
+	for _, a := range r.UsesOfKeys() {
 		isQueue[a.Key.Name] = isQueue[a.Key.Name] || (m.loops && a.Verb.Has(trace.Take))
 	}
 	for _, w := range r.writes {

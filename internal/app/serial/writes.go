@@ -30,85 +30,50 @@ type write struct {
 	isUnread bool
 }
 
-func (m masks) writesOf(f *facts.Facts) []write {
-	all := writesOfKeys(f)
-	for i := range f.Events {
-		e := &f.Events[i]
-		if e.Kind == trace.File && e.Write && len(e.Objects) > 0 {
-			_, name, _ := strings.Cut(e.Shown, " ")
+// writesOf returns the lasting writes of data that the run's work has made.
+func (m masks) writesOf(f *facts.Facts) (all []write) {
+	for _, u := range f.Uses() {
+		e := &f.Events[u.Event]
+		if !u.IsData() || u.Commit < 0 || e.IsStartup() || e.Worker > f.Workers {
+			continue
+		}
+		w := write{event: u.Event, at: f.Events[u.Commit].At, site: e.Site}
+		if e.Does(trace.Script) { // the site shows whether it was sent by its digest
+			w.site = trace.HashOf("script")
+		}
+		switch {
+		case u.Access != nil:
+			w.executed, w.target, w.name, w.parts = u.At, u.Key.Name, u.Key.Shown, u.Fields
+			w.adds = u.Verb.Has(trace.Add | trace.Take | trace.Claim)
+		case u.File != "":
+			_, w.name, _ = strings.Cut(e.Shown, " ")
+			w.target = u.File
 			if e.Does(trace.Embedded) {
-				name = strings.TrimPrefix(name, "to ")
+				w.name = strings.TrimPrefix(w.name, "to ")
 			}
-			all = append(all, write{event: i, at: e.At, target: e.Objects[0], name: name})
+		default:
+			all = append(all, w.inSchemas(f, u)...)
+			continue
 		}
-		for _, table := range changedTables(f, i) {
-			all = append(all, writesOfTable(f, i, table)...)
-		}
+		all = append(all, w)
 	}
-	all = slices.DeleteFunc(all, func(w write) bool {
-		e := &f.Events[w.event]
-		return e.IsStartup() || e.Worker > f.Workers
-	})
 	for i := range all {
 		w := &all[i]
 		w.object = m.objectOf(cmp.Or(w.object, w.target))
 		w.isUnread = w.isUnread || slices.Contains(f.Unread, w.target)
-		if e := &f.Events[w.event]; e.Does(trace.Script) { // the site shows whether it was sent by its digest
-			w.site = trace.HashOf("script")
-		} else {
-			w.site = e.Site
-		}
-	}
-	return withoutLocking(f, all)
-}
-
-// withoutLocking removes the writes of the requests that touch a lock. Such a request may also carry a write of data,
-// as when a client sends two commands at once. It counts for a key that other requests write too, because the key's
-// contents would otherwise seem to come from fewer writes.
-func withoutLocking(f *facts.Facts, all []write) []write {
-	isData := map[string]bool{}
-	for _, w := range all {
-		if !f.TouchesLock(w.event) {
-			isData[w.object] = true
-		}
-	}
-	return slices.DeleteFunc(all, func(w write) bool {
-		isOtherKey := f.Events[w.event].Kind == trace.Redis && w.target != f.LockAt(w.event).Name
-		return f.TouchesLock(w.event) && !(isOtherKey && isData[w.object])
-	})
-}
-
-func writesOfKeys(f *facts.Facts) (all []write) {
-	for _, a := range f.Accesses {
-		if !a.ByWorker() || a.Verb.Has(trace.Read|trace.Expire) || isBrokers(f, a.Event) {
-			continue
-		}
-		isConditional := a.Exclusive || (a.Verb.Has(trace.Script|trace.Take|trace.Claim) && !a.Changed)
-		if isConditional && f.Events[a.Event].Got(trace.False) {
-			continue
-		}
-		all = append(all, write{
-			event: a.Event, at: f.Events[a.Event].At, executed: a.At, target: a.Key.Name, name: a.Key.Shown,
-			parts: a.Fields, adds: a.Verb.Has(trace.Add | trace.Take | trace.Claim),
-		})
 	}
 	return all
 }
 
-// writesOfTable returns a statement's write of each table with a name. Several schemas may have such a table.
-func writesOfTable(f *facts.Facts, event int, table string) (all []write) {
-	e := &f.Events[event]
+// inSchemas returns a statement's write of each table with the name of a use. Several schemas may have such a table.
+func (w write) inSchemas(f *facts.Facts, u facts.Use) (all []write) {
+	e := &f.Events[u.Event]
 	isReported := f.ReportsRows && e.AllRows
-	w := write{
-		event: event, at: e.At, executed: e.End(), target: table, adds: adjustsColumn(e.Shown),
-		isUnread: !isReported && !isUnreportedInsert(f, event),
-	}
-	if commit := f.CommitOf(event); commit >= 0 {
-		w.at = f.Events[commit].At
-	}
-	rows := f.RowsOf(facts.Use{Event: event, Table: table})
+	w.executed, w.target, w.adds = e.End(), u.Table, adjustsColumn(e.Shown)
+	w.isUnread = !isReported && !isUnreportedInsert(f, u.Event)
+	rows := f.RowsOf(u)
 	if len(rows) == 0 {
-		rows = []trace.Row{{RowID: trace.RowID{Table: table}, Change: trace.Inserted}}
+		rows = []trace.Row{{RowID: trace.RowID{Table: u.Table}, Change: trace.Inserted}}
 	}
 	for _, row := range rows {
 		w.name, w.object = nameOf(row), nameOf(row)
@@ -131,23 +96,6 @@ func adjustsColumn(statement string) bool {
 	return slices.ContainsFunc(adjustment.FindAllStringSubmatch(statement, -1), func(match []string) bool {
 		return match[1] == match[2]
 	})
-}
-
-// isBrokers reports whether a request is a queue library's own, which rightly differs when a job is delivered again.
-func isBrokers(f *facts.Facts, event int) bool {
-	return f.IsBrokerTraffic(event) || f.IsBrokersOwn(event)
-}
-
-// changedTables returns the tables in which a request has changed rows for good.
-func changedTables(f *facts.Facts, event int) []string {
-	switch e := &f.Events[event]; {
-	case !e.Kind.IsSQL() || e.NoEffect || e.Got(trace.Unchanged|trace.Failed):
-	case len(e.Written) > 0 && (f.IsCommitted(event) || f.HasCommittedRow(event)):
-		return e.Written
-	case e.Write && e.Got(trace.Changed) && len(e.Objects) > 0 && f.IsCommitted(event):
-		return e.Objects[:1]
-	}
-	return nil
 }
 
 // isUnreportedInsert reports whether a request adds rows on a server that does not report them.
