@@ -50,7 +50,7 @@ func TestGateOnParallelRedlock(t *testing.T) {
 	}
 }
 
-var chosenForms = flag.String("forms", "command,procfile,sleeper", "the forms in which each application is tested")
+var chosenForms = flag.String("forms", "command,procfile,sleeper,poller", "the forms in which each application is tested")
 
 // TestForms tests every application in each of its forms.
 func TestForms(t *testing.T) {
