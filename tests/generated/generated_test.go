@@ -29,6 +29,7 @@ var (
 	specFlag     = flag.String("spec", "", "TestShow, TestRates: programs in place of a seed, separated by spaces")
 	fullFlag     = flag.String("full", "missed", "who gets a full search: none, missed (a bug has passed) or all")
 	shrinkFlag   = flag.Bool("shrink", false, "TestRates: shrink each program with a wrong verdict")
+	nameLockFlag = flag.Bool("name-lock", false, "name each program's lock with --lock-key")
 	planFlag     = flag.String("plan", "", `TestShow: run only this plan; "witness" is the plan of the model`)
 )
 

@@ -95,6 +95,14 @@ func runTime(s program.Spec) time.Duration {
 	return 0
 }
 
+// lockKeys returns the option --lock-key. The second pattern matches a key with its worker's number.
+func lockKeys(s program.Spec) []string {
+	if !*nameLockFlag || s.LocksInDatabase() {
+		return nil
+	}
+	return []string{s.Name, s.Name + ":?"}
+}
+
 // testFunctions runs the search of holdfast.Check, which itself would fail the calling test.
 func (t tester) testFunctions(s program.Spec, m mode) *judge.Report {
 	subject := functionsOf(s)
@@ -108,6 +116,7 @@ func (t tester) testFunctions(s program.Spec, m mode) *judge.Report {
 			return showCommand(s) + " -plan " + p.String()
 		},
 	}
+	job.LockKeys = lockKeys(s)
 	must(t.T, job.Resolve(options.Go))
 	job.Name, job.Seed = "worker", options.DefaultSeed
 	job.Serial, job.Deployment.Outbound = s.Invariant == program.Serial, s.Effect == program.Call
@@ -166,6 +175,9 @@ func (t tester) testCommands(s program.Spec, m mode) *judge.Report {
 	}
 	if s.Invariant == program.Check {
 		args = append(args, "--check", command("check"))
+	}
+	for _, key := range lockKeys(s) {
+		args = append(args, "--lock-key", key)
 	}
 	if m.plan != "" {
 		args = append(args, "--plan", m.plan)

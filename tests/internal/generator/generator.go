@@ -29,6 +29,7 @@ var variants = []variant{
 		every: 1, changes: []string{"lock", "noise"},
 		draws: []string{"name", "marker", "lease", "retry", "script", "life"},
 	},
+	{every: 2, changes: []string{"batch"}, draws: []string{"lock", "script", "life"}},
 	{every: 3, changes: []string{"form"}, draws: []string{"life"}},
 	{every: 5, changes: []string{"lock"}, draws: []string{"data", "lease", "noise", "retry"}, lockInDatabase: true},
 	{every: 15, changes: []string{"data"}, draws: []string{"lock", "retry"}},

@@ -12,6 +12,7 @@ import (
 	"io"
 	"net"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -89,10 +90,50 @@ func (h *host) Send(r program.Request) (reply string, err error) {
 		return h.executeInMySQL(r.Statement, r.Vars)
 	case r.Statement != "":
 		return h.execute(r.Statement, r.Vars)
-	case r.Commands != "":
-		return h.pipeline(program.Expand(r.Commands, r.Vars.Value)...)
+	case r.Batch != nil:
+		return h.sendBatch(r)
 	}
-	return h.pipeline(evalCommand(r))
+	values, err := h.pipeline(commandsOf(r))
+	if err != nil {
+		return "", err
+	}
+	if last := values[len(values)-1]; r.Script.Reads != "" {
+		return strings.Join(last, "\n"), nil
+	}
+	return values.last(), nil
+}
+
+func commandsOf(r program.Request) [][]string {
+	if r.Commands == "" {
+		return [][]string{evalCommand(r)}
+	}
+	return program.Expand(r.Commands, r.Vars.Value)
+}
+
+// sendBatch returns the last reply to each part of a batch.
+func (h *host) sendBatch(r program.Request) (string, error) {
+	var commands [][]string
+	var ends []int
+	for _, part := range r.Batch {
+		commands = append(commands, commandsOf(part)...)
+		ends = append(ends, len(commands))
+	}
+	if r.IsAtomic {
+		commands = slices.Concat([][]string{{"MULTI"}}, commands, [][]string{{"EXEC"}})
+	}
+	values, err := h.pipeline(commands)
+	if err != nil {
+		return "", err
+	}
+	var lines []string
+	for _, end := range ends {
+		if r.IsAtomic {
+			lines = append(lines, values[len(values)-1][end-1])
+		} else {
+			lines = append(lines, values[:end].last())
+		}
+	}
+	return strings.Join(lines, "\n"), nil
 }
 
 // call makes one request on a connection of its own. An http.Client would send it from another goroutine.
@@ -153,12 +194,20 @@ func (h *host) executeInMySQL(statement string, vars program.Vars) (reply string
 	return reply, err
 }
 
-// pipeline sends commands in one write, and returns the last reply.
-func (h *host) pipeline(commands ...[]string) (reply string, err error) {
+// replies has the reply to each command: the elements of an array, or else one value.
+type replies [][]string
+
+func (r replies) last() string {
+	reply := r[len(r)-1]
+	return reply[len(reply)-1]
+}
+
+// pipeline sends commands in one write.
+func (h *host) pipeline(commands [][]string) (all replies, err error) {
 	if h.redis == nil {
 		conn, err := h.DialRedis()
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		h.redis, h.replies = conn, bufio.NewReaderSize(conn, 256)
 	}
@@ -170,46 +219,49 @@ func (h *host) pipeline(commands ...[]string) (reply string, err error) {
 		}
 	}
 	if _, err = h.redis.Write(request); err == nil {
-		reply, err = h.readLast(len(commands))
+		all, err = h.readReplies(len(commands))
 	}
 	if err != nil && !errors.Is(err, program.ErrNoScript) {
 		h.closeRedis()
 	}
-	return reply, err
+	return all, err
 }
 
-// readLast reads n values, and returns the last.
-func (h *host) readLast(n int) (value string, err error) {
+func (h *host) readReplies(n int) (all replies, _ error) {
 	for range n {
-		if value, err = h.readValue(); err != nil {
-			return "", err
+		reply, err := h.readReply()
+		if err != nil {
+			return nil, err
 		}
+		all = append(all, reply)
 	}
-	return value, nil
+	return all, nil
 }
 
-func (h *host) readValue() (string, error) {
+// readReply returns one empty value for nil.
+func (h *host) readReply() ([]string, error) {
 	line, err := h.replies.ReadString('\n')
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	kind, text := line[0], strings.TrimSpace(line[1:])
 	switch {
 	case strings.HasPrefix(line, "-NOSCRIPT"):
-		return "", program.ErrNoScript
+		return nil, program.ErrNoScript
 	case kind == '-':
-		return "", errors.New(text)
+		return nil, errors.New(text)
 	case kind == '+', kind == ':':
-		return text, nil
+		return []string{text}, nil
 	}
 	length, err := strconv.Atoi(text)
 	if err != nil || length < 0 {
-		return "", err
+		return []string{""}, err
 	}
 	if kind == '*' {
-		return h.readLast(length)
+		elements, err := h.readReplies(length)
+		return slices.Concat(elements...), err
 	}
 	body := make([]byte, length+len("\r\n"))
 	_, err = io.ReadFull(h.replies, body)
-	return string(body[:length]), err
+	return []string{string(body[:length])}, err
 }

@@ -35,7 +35,12 @@ func (c *compiler) compile(s program.Step) string {
 	if s.Test != "" {
 		source += "if " + c.refusal(s) + " then return 0 end "
 	}
-	source += c.calls(s.Then) + "return 1"
+	source += c.calls(s.Then)
+	if s.Reads == "" {
+		source += "return 1"
+	} else {
+		source += "return {1, " + strings.ReplaceAll(c.calls(s.Reads), ") ", "), ") + "}"
+	}
 	if c.readsClock {
 		return "local time = redis.call('TIME') local now = time[1] * 1000 + math.floor(time[2] / 1000) " + source
 	}

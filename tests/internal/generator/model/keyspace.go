@@ -68,7 +68,11 @@ func (k *keyspace) script(s program.Step, vars program.Vars) string {
 		return "0"
 	}
 	k.run(s.Then, vars)
-	return "1"
+	reply := "1"
+	for _, words := range program.Expand(s.Reads, vars.Value) {
+		reply += "\n" + k.execute(words[0], words[1], words[2:])
+	}
+	return reply
 }
 
 // run returns the reply to the last command.

@@ -35,6 +35,13 @@ func (r *redis) serve(c *redisConn, request program.Request) (string, error) {
 	commands, isTransaction := strings.CutPrefix(request.Commands, "MULTI;")
 	key, isWatch := strings.CutPrefix(commands, "WATCH ")
 	switch {
+	case request.Batch != nil:
+		var replies []string
+		for _, part := range request.Batch {
+			reply, _ := r.serve(c, part) // only a digest can fail
+			replies = append(replies, reply)
+		}
+		return strings.Join(replies, "\n"), nil
 	case request.ByDigest && !r.scripts[request.Script]:
 		return "", program.ErrNoScript
 	case commands == "":

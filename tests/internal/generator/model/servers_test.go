@@ -79,6 +79,10 @@ func mirroredPrograms() (specs []program.Spec) {
 			"bug=none", "renew=inline,verify=yes", "bug=racy-acquire", "bug=no-expiry", "bug=split-expire",
 			"bug=release-on-refusal,renew=inline", "bug=blind-renew,length=long,renew=inline",
 		},
+		"batch": {
+			"bug=none", "lock=fence,work=transfer", "lock=signal,commit=lua,store=hash", "lock=list,bug=no-expiry",
+			"bug=blind-release", "bug=racy-release",
+		},
 		"store":  {"work=once", "work=stock", "work=transfer,commit=lua"},
 		"work":   {"data=postgres"},
 		"noise":  {"bug=none"},

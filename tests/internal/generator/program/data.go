@@ -49,13 +49,29 @@ func (t *thread) assignment(account string, balance int64) string {
 	return ForAccount(t.store().set, account)
 }
 
-func (t *thread) read() (balances, error) {
-	a, err := t.query(ForAccount(t.store().get, "a"))
-	if err != nil || t.Work != "transfer" {
-		return balances{a: Number(a)}, err
+// reads returns the requests for the balances that the work needs.
+func (t *thread) reads() []string {
+	reads := []string{ForAccount(t.store().get, "a")}
+	if t.Work == "transfer" {
+		reads = append(reads, ForAccount(t.store().get, "b"))
 	}
-	b, err := t.query(ForAccount(t.store().get, "b"))
-	return balances{Number(a), Number(b)}, err
+	return reads
+}
+
+func (t *thread) read() (balances, error) {
+	var values [2]int64
+	for i, request := range t.reads() {
+		if t.prefetched != nil {
+			values[i] = Number(t.prefetched[i])
+			continue
+		}
+		reply, err := t.query(request)
+		if err != nil {
+			return balances{}, err
+		}
+		values[i] = Number(reply)
+	}
+	return balances{values[0], values[1]}, nil
 }
 
 // decide returns the writes, if there is anything to do.
@@ -123,6 +139,8 @@ func (t *thread) call() error {
 func (t *thread) commit(h *hold, writes []string) (err error) {
 	switch {
 	case len(writes) == 0:
+	case h != nil && t.writesWithRelease():
+		err = t.commitAndRelease(h, writes)
 	case t.Data != Redis:
 		err = t.transact(h, writes)
 	case t.Commit == "lua":

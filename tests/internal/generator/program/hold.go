@@ -61,9 +61,9 @@ func (t *thread) take() (bool, error) {
 	case splitExpire:
 		return t.separately(t.lock.split)
 	case noExpiry:
-		return t.atomically(t.lock.forever)
+		return t.takeAndRead(t.lock.forever)
 	}
-	isHeld, err := t.atomically(t.lock.acquire)
+	isHeld, err := t.takeAndRead(t.lock.acquire)
 	if isRefused := !isHeld && err == nil; isRefused && t.lock.takeOver != nil {
 		return t.lock.takeOver(t)
 	}
@@ -103,9 +103,12 @@ func (t *thread) renew(h *hold) (bool, error) {
 
 // release ignores errors, because the lease ends anyway.
 func (t *thread) release(h *hold) {
-	if h.isReleased.Swap(true) {
-		return
+	if !h.isReleased.Swap(true) {
+		t.unlock(h)
 	}
+}
+
+func (t *thread) unlock(h *hold) {
 	t.report(Finished)
 	t.recall(h)
 	switch t.Bug {

@@ -21,7 +21,7 @@ type Host interface {
 // ErrNoScript is the error for a script whose digest Redis does not know.
 var ErrNoScript = errors.New("NOSCRIPT")
 
-// Request has exactly one of Commands, Script and Statement.
+// Request has exactly one of Commands, Script, Statement and Batch.
 type Request struct {
 	// Commands are for Redis, and are separated by ";".
 	Commands string
@@ -30,6 +30,10 @@ type Request struct {
 	ByDigest bool
 	// Statement is SQL.
 	Statement string
+	// Batch has requests for Redis that are sent at once, in one transaction if IsAtomic is true. The reply has a line
+	// for each.
+	Batch    []Request
+	IsAtomic bool
 	// IsCall is true if Commands only stand for a call with the body $entry. The model runs them in its place.
 	IsCall bool
 	Vars   Vars
@@ -72,6 +76,8 @@ type Step struct {
 	Is          Comparison
 	Want        string
 	Then        string
+	// Reads are the last commands of a script whose test holds. Its reply has a further line for each.
+	Reads string
 }
 
 // Comparison is how a step compares a reply with [Step.Want].

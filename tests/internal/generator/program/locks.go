@@ -55,6 +55,7 @@ var locks = map[string]lock{
 	"watch":     watchLock(),
 	"pxat":      absoluteLock(),
 	"signal":    signalLock(),
+	"fence":     fencedLock(),
 	"hash":      hashLock(),
 	"reentrant": reentrantLock(),
 	"incr":      counterLock(),
@@ -114,6 +115,15 @@ func signalLock() lock {
 	const release = "DEL $key2;RPUSH $key2 1;PEXPIRE $key2 1000;" + deleteKey
 	l := nxLock(setNX)
 	l.release.Then, l.remove, l.undo = release, release, release
+	return l
+}
+
+// fencedLock draws a fencing token from a second key at each attempt. The data does not check the token.
+func fencedLock() lock {
+	acquire := setIfFree
+	acquire.First = "INCR $key2"
+	l := keyLock(acquire, hasToken, isFree.then("SET $key $token"))
+	l.racy = setIfFree
 	return l
 }
 

@@ -28,6 +28,9 @@ type thread struct {
 	lock lock
 	ttl  time.Duration
 	vars Vars
+	// cargo travels with the next request. prefetched has the replies to the reads that came with the acquire.
+	cargo      *cargo
+	prefetched []string
 }
 
 func (p *Process) newThread(h Host) *thread {
@@ -130,6 +133,7 @@ var markers = map[string]func(ttl time.Duration) string{
 
 // round is one attempt at the work, with its noise.
 func (t *thread) round() (isDone bool, err error) {
+	t.prefetched = nil
 	t.makeNoise(beforeLock)
 	defer t.makeNoise(afterLock)
 	if t.Marker != None && t.bestEffort("EXISTS $keydone") == "1" {
@@ -177,7 +181,9 @@ func (t *thread) update(h *hold, read balances) (isDone bool, err error) {
 		t.release(h)
 	}
 	err = t.finish(h, writes)
-	t.report(Wrote)
+	if h == nil || !t.writesWithRelease() {
+		t.report(Wrote)
+	}
 	if err == nil && t.Marker != None && !t.hasLost(h) {
 		t.bestEffort(markers[t.Marker](t.ttl))
 	}

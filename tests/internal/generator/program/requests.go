@@ -9,15 +9,35 @@ import (
 	"time"
 )
 
+// send makes a request, together with the thread's cargo if it has any.
+func (t *thread) send(r Request) (string, error) {
+	c := t.cargo
+	if c == nil {
+		return t.Send(r)
+	}
+	reply, err := t.Send(t.load(r, c))
+	if errors.Is(err, ErrNoScript) {
+		return "", err
+	}
+	lines := strings.Split(reply, "\n")
+	if c.isRead {
+		c.replies = lines[1:]
+		return lines[0], err
+	}
+	c.err, t.cargo = err, nil
+	t.report(Wrote)
+	return lines[len(lines)-1], err
+}
+
 // do sends a statement, a command, or several commands in a transaction.
 func (t *thread) do(text string) (string, error) {
 	switch {
 	case isSQL(text):
-		return t.Send(Request{Statement: text, Vars: t.vars})
+		return t.send(Request{Statement: text, Vars: t.vars})
 	case strings.Contains(text, ";"):
 		text = "MULTI;" + text + ";EXEC"
 	}
-	return t.Send(Request{Commands: text, Vars: t.vars})
+	return t.send(Request{Commands: text, Vars: t.vars})
 }
 
 // bestEffort is [thread.do] for a request whose failure the program ignores. It then returns "".
@@ -69,7 +89,7 @@ func (t *thread) separately(s Step) (bool, error) {
 func (t *thread) atomically(s Step) (bool, error) {
 	return withRetries(t, func() (bool, error) {
 		switch {
-		case s.Then == "":
+		case s.Then == "" && (t.cargo == nil || !t.batchesInScript()):
 			return t.separately(s)
 		case t.lock.watches:
 			return t.watching(s)
@@ -94,9 +114,9 @@ func (t *thread) watching(s Step) (bool, error) {
 }
 
 func (t *thread) script(s Step) (bool, error) {
-	reply, err := t.Send(Request{Script: s, ByDigest: t.Script == "digest", Vars: t.vars})
+	reply, err := t.send(Request{Script: s, ByDigest: t.Script == "digest", Vars: t.vars})
 	if errors.Is(err, ErrNoScript) {
-		reply, err = t.Send(Request{Script: s, Vars: t.vars})
+		reply, err = t.send(Request{Script: s, Vars: t.vars})
 	}
 	return reply == "1", err
 }

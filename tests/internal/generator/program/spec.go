@@ -15,7 +15,7 @@ import (
 type Spec struct {
 	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker   string
 	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work string
-	Database, Effect, Invariant, Payload, RowKey                 string
+	Batch, Database, Effect, Invariant, Payload, RowKey          string
 }
 
 // Dimension is one way in which programs differ.
@@ -73,6 +73,7 @@ const Surrogate = "id"
 
 // Dimensions is sorted by name. docs/explanation/generated-programs.md describes the values.
 var Dimensions = []Dimension{
+	{"batch", batches, true, func(s *Spec) *string { return &s.Batch }},
 	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
 	{"commit", []string{"multi", "lua"}, false, func(s *Spec) *string { return &s.Commit }},
 	{"data", []string{Redis, Postgres}, true, func(s *Spec) *string { return &s.Data }},
@@ -205,7 +206,7 @@ func (s Spec) Conflict() string {
 	case fits != nil && !fits(s, l):
 		return "the program lacks the code that its bug changes"
 	}
-	return ""
+	return s.batchConflict()
 }
 
 // TTL returns the length of the lease. All other times of the program are multiples of it.
