@@ -174,10 +174,5 @@ func (f *Facts) renewsLostLease(request int, h *Hold) bool {
 
 // HasPassiveLock reports whether any lock is a claim, or a key whose lease is a stored time.
 func (p *Profile) HasPassiveLock() bool {
-	for _, lock := range p.Locks {
-		if lock.Timing != Flag {
-			return true
-		}
-	}
-	return len(p.Claims) > 0
+	return len(p.Claims) > 0 || p.anyLock(func(l Lock) bool { return l.Timing != Flag })
 }

@@ -2,8 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -125,7 +123,12 @@ type Other struct {
 func (p *Profile) isOther(key trace.Key) bool { return p.Others[key.Pattern].Role != "" }
 
 func (p *Profile) anyLock(match func(Lock) bool) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(p.Locks)), match)
+	for _, lock := range p.Locks {
+		if match(lock) {
+			return true
+		}
+	}
+	return false
 }
 
 // LockOf returns how the lock of a hold is used.

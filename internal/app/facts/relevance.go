@@ -89,12 +89,8 @@ func (p *Profile) isUnrelated(key trace.Key) bool {
 	if !isKnown {
 		return false
 	}
-	for _, other := range p.Locks {
-		if other.relevance() > lock.relevance() {
-			return true
-		}
-	}
-	return !lock.Released && lock.Incidental
+	isCloser := func(other Lock) bool { return other.relevance() > lock.relevance() }
+	return p.anyLock(isCloser) || (!lock.Released && lock.Incidental)
 }
 
 // MainHoldsAt is like [Facts.HeldAt], but leaves out the unrelated locks unless the worker holds no other.
