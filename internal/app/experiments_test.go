@@ -101,13 +101,17 @@ func fillsAtGate(n node) {
 
 func TestAnExperimentAccusesNobodyOfWhatItHasDone(t *testing.T) {
 	hasAllItems := func(n node) bool { return n.do("GET", "items") == "xxx" }
-	for plan, a := range map[string]*runner.App{
-		"0s,10ms/1m/w1/crash/3/0s":       nodeApp(paysOnceInASecond, node.paidOnce, false),
-		"0s,10ms/1m/w1/pause-after/2/5s": nodeApp(fillsAtGate, hasAllItems, false),
+	for _, c := range []struct {
+		plan string
+		app  *runner.App
+		want causes.ID
+	}{
+		{"0s,10ms/1m/w1/crash/3/0s", nodeApp(paysOnceInASecond, node.paidOnce, false), causes.MarkerExpired},
+		{"0s,10ms/1m/w1/pause-after/2/5s", nodeApp(fillsAtGate, hasAllItems, false), causes.PausedHolder},
 	} {
-		findings, _ := replayOnce(t, a, options.Options{}, plan)
-		if got := causesOf(findings); !slices.Equal(got, []causes.ID{causes.MarkerExpired}) {
-			t.Errorf("%s: got %v", plan, got)
+		findings, _ := replayOnce(t, c.app, options.Options{}, c.plan)
+		if got := causesOf(findings); !slices.Equal(got, []causes.ID{c.want}) {
+			t.Errorf("%s: got %v", c.plan, got)
 		}
 	}
 }

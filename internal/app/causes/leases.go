@@ -108,7 +108,8 @@ func describeLapse(f *facts.Facts, l *facts.Lapse) *Evidence {
 		evidence = at(l.Event, "%s, after Redis had answered %s.", end, f.Rejection(l.Hold))
 	}
 	evidence.Related, evidence.Needs = []int{l.Acquire}, needs(f, l)
-	if l.Reason == facts.MarkerExpired {
+	isUnreleased := !f.LockOf(l.Hold).IsLease() && l.IsFollowed(f.Unfocused().Holds)
+	if l.Reason == facts.MarkerExpired || (l.Reason == facts.HolderPaused && isUnreleased) {
 		return evidence.testedBy(trace.Experiment{Markers: []string{l.Key.Pattern}})
 	}
 	return evidence.testedBy(renewing(f, l.Hold))

@@ -30,7 +30,9 @@ func foreignRelease(f *facts.Facts) *Evidence {
 		}
 		evidence := describeRemoval(f, h, request)
 		evidence.StandsAlone = isProvenRemoval(f, h)
-		if canBeSpared := h.TTL > 0 && !h.IsPassive; canBeSpared {
+		// An acquire that the experiment sent to another key would succeed, and let a second holder in.
+		resemblesAcquire := f.AnyHold(func(other *facts.Hold) bool { return f.SameShape(request, other.Acquire) })
+		if canBeSpared := h.TTL > 0 && !h.IsPassive && !resemblesAcquire; canBeSpared {
 			return evidence.testedBy(trace.Experiment{Deletes: []trace.Hash{f.Events[request].Shape}})
 		}
 		if hasLetRivalIn := h.IsFollowed(f.Holds); hasLetRivalIn || evidence.StandsAlone {

@@ -156,7 +156,7 @@ var table = []Cause{
 		rules: []rule{when(broken, lapse(facts.MarkerExpired))},
 	},
 	{
-		ID: PausedHolder, Severity: checks.Limit,
+		ID: PausedHolder, Severity: checks.Limit, FormerKinds: []ID{MarkerExpired},
 		Title: "a holder that is paused beyond its lease breaks the invariant",
 		Fix:   fence,
 		rules: []rule{

@@ -201,12 +201,20 @@ func updateWithoutLock(f *facts.Facts) *Evidence {
 		}
 		evidence := at(x.Write.Event, "%s read the data%s and wrote it, and %s wrote it in between.",
 			worker, place(f, x.Read.Event), rival)
-		if askedForNoLock(f, x.Write.Event) && askedForNoLock(f, x.Between.Event) {
+		if setsMissingKey(x) {
+			evidence.Fix = "If this key is meant to keep other workers out, take it in one step, with SET NX, " +
+				"and go on only if that succeeds. If it is data, change it under a lock that all workers share."
+		} else if askedForNoLock(f, x.Write.Event) && askedForNoLock(f, x.Between.Event) {
 			evidence.Summary += " Neither had asked Redis or a database for a lock on it."
 		}
 		return evidence.showing(x)
 	}
 	return nil
+}
+
+// setsMissingKey reports whether a worker finds a key missing, and sets it with a TTL, as it would take a lock.
+func setsMissingKey(x facts.Interleaving) bool {
+	return x.Read.Access != nil && !x.Read.Exists() && x.Write.Verb.Has(trace.Set) && x.Write.PTTL > 0
 }
 
 // mayHaveLocked reports whether the worker of a write has asked for a lock that could guard it. A lock that is not

@@ -121,12 +121,13 @@ func (f *Facts) repeatsInVain(event int, h *Hold) bool {
 }
 
 // presentsToken reports whether a script gets a value with which a hold was acquired. A value that the script's
-// worker has used in its own attempts does not identify the hold.
+// worker has used in its own attempts does not identify the hold. Those may name the keys in another order.
 func (f *Facts) presentsToken(request int, h *Hold) bool {
 	script, acquire := &f.Events[request], &f.Events[h.Acquire]
 	return script.Does(trace.Script) && slices.ContainsFunc(script.Arguments, func(value trace.Hash) bool {
-		return slices.Contains(acquire.Arguments, value) && !f.Any(func(e *trace.Event) bool {
-			return e.Worker == script.Worker && e.Shape == acquire.Shape && slices.Contains(e.Arguments, value)
-		})
+		isOwn := func(e *trace.Event) bool { return e.Worker == script.Worker && slices.Contains(e.Arguments, value) }
+		hasTried := f.Any(func(e *trace.Event) bool { return isOwn(e) && e.Shape == acquire.Shape })
+		hasHeld := f.AnyHold(func(own *Hold) bool { return isOwn(&f.Events[own.Acquire]) })
+		return slices.Contains(acquire.Arguments, value) && !hasTried && !hasHeld
 	})
 }

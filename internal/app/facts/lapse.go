@@ -45,6 +45,9 @@ func (f *Facts) LapseOf(h *Hold) *Lapse {
 	}
 	isFollowed := h.IsFollowed(f.Holds)
 	if !f.LockOf(h).IsLease() && !f.Calm && isFollowed {
+		if write := f.overtakenWrite(h); write >= 0 {
+			return &Lapse{h, HolderPaused, write}
+		}
 		return &Lapse{h, MarkerExpired, h.Acquire}
 	}
 	if !f.Outlives(h) || !f.IsAcknowledged(h) {
@@ -62,6 +65,17 @@ func (f *Facts) LapseOf(h *Hold) *Lapse {
 		return f.lapseWithoutDelay(h, active)
 	}
 	return f.lapseAfterFault(h, active, certain)
+}
+
+// overtakenWrite returns the write of a paused holder that rests on a read from its hold, although a rival has written
+// the data since. It returns -1 if there is none. A worker that only came late would have read that rival's write.
+func (f *Facts) overtakenWrite(h *Hold) int {
+	for _, x := range f.Interleavings() {
+		if f.IsDuring(h, x.Read.Event) && f.Events[x.Between.Event].At > h.To && f.WasPaused(h) {
+			return x.Write.Event
+		}
+	}
+	return -1
 }
 
 // isHarmless reports whether the end of a hold cannot be what broke the invariant: it came after the damage, or an
