@@ -69,7 +69,7 @@ func TestParityOfEtcd(t *testing.T) {
 			jobs, virtual = append(jobs, j), append(virtual, r)
 		}
 	}
-	real, histories := runParallel(t.TempDir(), jobs, 8)
+	real, histories := runParallel(t.TempDir(), jobs, 4)
 	table, compared := []string{"scenario\tvirtual time\treal time\tstall"}, 0
 	for i, j := range jobs {
 		if _, lacks := unsupported(real[i]); lacks {

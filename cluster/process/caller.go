@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/system/child"
 )
@@ -35,7 +37,16 @@ func callerInGroups(conn net.Conn, leaders map[string]int) string {
 	})
 }
 
+// scanning serializes the scans of the kernel's tables. On a busy machine etcd dials again faster than they
+// finish, and thousands of them at once would keep a world from closing.
+var scanning sync.Mutex
+
 func callerOf(conn net.Conn, pids iter.Seq2[string, int]) string {
+	scanning.Lock()
+	defer scanning.Unlock()
+	if conn.SetReadDeadline(time.Time{}) != nil { // it has been closed meanwhile
+		return ""
+	}
 	from, errFrom := netip.ParseAddrPort(conn.RemoteAddr().String())
 	to, errTo := netip.ParseAddrPort(conn.LocalAddr().String())
 	if errFrom != nil || errTo != nil {
