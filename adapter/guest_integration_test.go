@@ -39,7 +39,8 @@ func staticAdapter(t *testing.T, name, lockFile string) string {
 func TestStaticGoAdapterOnEtcd(t *testing.T) {
 	needs.Met(t, process.AvailableFor(cluster.Etcd))
 	path := staticAdapter(t, "gateway", "command: ./gateway\nstore: etcd\n")
-	for scenario, want := range map[string]checker.Verdict{"calm": checker.Pass, "kleppmann-gc-pause": checker.Violation} {
+	verdicts := map[string]checker.Verdict{"calm": checker.Pass, "kleppmann-gc-pause": checker.Violation}
+	for scenario, want := range verdicts {
 		job := store.Job{Scenario: scenario, Lock: path, World: "sim", Seed: 1}
 		first, _ := campaign.Play(t.Context(), job, "")
 		second, _ := campaign.Play(t.Context(), job, "")

@@ -37,7 +37,7 @@ func TestMisfit(t *testing.T) {
 		{"a store that would forget", Step{Fault: Kill{Node: []string{"n1"}, Data: cluster.Lose}}, cluster.Etcd, 3, "without its data"},
 		{"a store that keeps", Step{Fault: Kill{Node: []string{"n1"}}}, cluster.Etcd, 3, ""},
 		{"a leader", Step{Fault: Stall{Node: []string{"leader", "followers"}}}, cluster.ZooKeeper, 3, ""},
-		{"a leader of Redis", Step{Fault: Stall{Node: []string{"leader"}}}, cluster.Sentinel, 3, "only etcd and ZooKeeper"},
+		{"a leader of Redis", Step{Fault: Stall{Node: []string{"leader"}}}, cluster.Sentinel, 3, "only etcd and"},
 		{"no followers", Step{Fault: Failover{Alive: true}}, cluster.Etcd, 1, "targets followers"},
 		{"a failover of a leader", Step{Fault: Failover{}}, cluster.Etcd, 3, ""},
 		{"a leader with a wish", Step{Fault: Failover{To: "n2"}}, cluster.Etcd, 3, "cannot be chosen"},

@@ -160,7 +160,7 @@ func AvailableFor(t cluster.Topology) error {
 	switch t {
 	case cluster.Etcd:
 		_, err = programs.FindEtcd()
-		packages = "etcd-server"
+		packages = "etcd-server, conda install -c conda-forge etcd"
 	case cluster.ZooKeeper:
 		_, _, err = programs.FindZooKeeper()
 		packages = "default-jre-headless libzookeeper-java"

@@ -69,11 +69,12 @@ func TestServe(t *testing.T) {
 
 func TestAnErrorKeepsItsClassAndText(t *testing.T) {
 	for _, err := range []error{
-		impl.ErrNotObtained, impl.ErrNotHeld, impl.ErrUnreachable, impl.ErrUnknownOutcome.With("a", "b", "c", io.EOF), io.EOF,
+		impl.ErrNotObtained, impl.ErrNotHeld, impl.ErrUnreachable,
+		impl.ErrUnknownOutcome.With("a", "b", "c", io.EOF), io.EOF,
 	} {
 		got := DecodeError(encodeError(err))
-		isNotHeld := errors.Is(got, impl.ErrNotHeld)
-		if got.Error() != err.Error() || impl.Classify(got) != impl.Classify(err) || isNotHeld != (err == impl.ErrNotHeld) {
+		matchesAlike := errors.Is(got, impl.ErrNotHeld) == errors.Is(err, impl.ErrNotHeld)
+		if got.Error() != err.Error() || impl.Classify(got) != impl.Classify(err) || !matchesAlike {
 			t.Errorf("%v becomes %v, of the class %v", err, got, impl.Classify(got))
 		}
 	}

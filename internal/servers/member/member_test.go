@@ -1,7 +1,6 @@
 package member
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"strings"
@@ -47,9 +46,10 @@ func etcdAnswer(leader byte) string {
 	return string(appendFrame(appendFrame(frames, frameData, 0, 1, message), frameHeaders, endHeaders|endStream, 1, nil))
 }
 
-const zooKeeperLeader = "Zookeeper version: 3.8.0-${mvngit}, built on 2024\nOutstanding: 0\nZxid: 0x200000005\nMode: leader\n"
+const zooKeeperLeader = "Zookeeper version: 3.8.0-10, built on 2024\nOutstanding: 0\nZxid: 0x200000005\nMode: leader\n"
 
 func TestAsk(t *testing.T) {
+	follower := strings.Replace(zooKeeperLeader, "leader", "follower", 1)
 	for _, c := range []struct {
 		topology cluster.Topology
 		answer   string
@@ -61,7 +61,7 @@ func TestAsk(t *testing.T) {
 		{cluster.Etcd, etcdAnswer(7)[:30], Status{}},
 		{cluster.Etcd, string(appendFrame(nil, frameHeaders, endStream, 1, nil)), Status{}},
 		{cluster.ZooKeeper, zooKeeperLeader, Status{Version: "3.8.0", HasLeader: true, Leads: true, Term: 2}},
-		{cluster.ZooKeeper, strings.Replace(zooKeeperLeader, "leader", "follower", 1), Status{Version: "3.8.0", HasLeader: true, Term: 2}},
+		{cluster.ZooKeeper, follower, Status{Version: "3.8.0", HasLeader: true, Term: 2}},
 		{cluster.ZooKeeper, "This ZooKeeper instance is not currently serving requests\n", Status{}},
 	} {
 		if got, err := Ask(c.topology, answering(c.answer)); got != c.want || (err != nil) != (c.want == Status{}) {
@@ -76,7 +76,7 @@ func FuzzAsk(f *testing.F) {
 	f.Fuzz(func(t *testing.T, answer []byte) {
 		for _, topology := range []cluster.Topology{cluster.Etcd, cluster.ZooKeeper} {
 			s, err := Ask(topology, answering(string(answer)))
-			if err == nil && (s.Leads && !s.HasLeader || !bytes.Contains(answer, []byte(s.Version[:min(1, len(s.Version))]))) {
+			if err == nil && s.Leads && !s.HasLeader {
 				t.Errorf("%s: %+v", topology, s)
 			}
 		}

@@ -42,7 +42,8 @@ func TestEtcdGivesOneHistory(t *testing.T) {
 	scenarios, repeats := []string{"kleppmann-gc-pause", "testdata/leader-killed.yaml"}, 2
 	if needs.Long() {
 		scenarios = append(scenarios, "testdata/leader-partitioned.yaml", "testdata/one-member.yaml",
-			"testdata/clients-end.yaml", "majority-down", "node-stall", "partition-holder", "slow-links", "threads-at-once")
+			"testdata/clients-end.yaml", "majority-down", "node-stall", "partition-holder", "slow-links",
+			"threads-at-once")
 		repeats = 10
 		busyLoops(t)
 	}
