@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge/attribution"
 )
@@ -49,11 +50,23 @@ func (v violation) lostConnection() bool {
 	if !slices.Contains(effectsOfLoss, v.check) || len(v.parties) < 2 {
 		return false
 	}
-	lastGrant := v.parties[len(v.parties)-1].Done
-	return slices.ContainsFunc(v.parties, func(a *facts.Acquisition) bool {
+	lastGrant, holders := v.parties[len(v.parties)-1].Done, v.parties
+	if v.History.Header.Topology == string(cluster.Postgres) {
+		// PostgreSQL frees nothing for a rival whose own connection breaks.
+		holders = holders[:len(holders)-1]
+		if v.mayHaveExpired(holders[0], lastGrant) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(holders, func(a *facts.Acquisition) bool {
 		x := v.BrokenConnection(a, lastGrant)
 		return x != nil && v.cite(fmt.Sprintf("%s hit the connection of %s", x, a.Client))
 	})
+}
+
+// mayHaveExpired reports whether a lease that nothing renews or watches had lasted its TTL by a time.
+func (v violation) mayHaveExpired(a *facts.Acquisition, at int64) bool {
+	return !v.renews() && !v.notifies() && at >= a.LeaseEnd
 }
 
 // pausePast returns the pause that made one of the parties overstay, or nil.

@@ -1,0 +1,114 @@
+//go:build (integration || long) && !small
+
+package stores
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/cluster/process"
+	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/baselines/postgres"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/store"
+)
+
+// findLock returns a built-in lock, and requires its servers.
+func findLock(t *testing.T, name string) impl.Spec {
+	t.Helper()
+	lock, err := campaign.FindLock(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	needs.Programs(t, "cc")
+	needs.Met(t, process.AvailableFor(cluster.Topology(lock.Store)))
+	return lock
+}
+
+// plainRow is the lock in a row, without its fence and its extension.
+type plainRow struct {
+	impl.Lock
+	io.Closer
+	// failsOpen takes a lost reply for a grant.
+	failsOpen bool
+}
+
+type releaseFunc func(context.Context) error
+
+func (f releaseFunc) Release(ctx context.Context) error { return f(ctx) }
+
+func (l plainRow) Acquire(ctx context.Context) (impl.Lease, error) {
+	lease, err := l.Lock.Acquire(ctx)
+	switch {
+	case l.failsOpen && errors.Is(err, impl.ErrUnknownOutcome):
+		return releaseFunc(func(context.Context) error { return nil }), nil
+	case err != nil:
+		return nil, err
+	}
+	return releaseFunc(lease.Release), nil
+}
+
+func plainRowLock(t *testing.T, failsOpen bool) *impl.Spec {
+	lock := findLock(t, "postgres")
+	lock.Name, lock.Abilities = "plain-row", nil
+	lock.New = func(env impl.Env) (impl.Lock, error) {
+		row, err := postgres.New(env)
+		if err != nil {
+			return nil, err
+		}
+		return plainRow{row, row.(io.Closer), failsOpen}, nil
+	}
+	return &lock
+}
+
+func TestSearchInjectsFaultsOfLinksAndServers(t *testing.T) {
+	for _, failsOpen := range []bool{false, true} {
+		lock := plainRowLock(t, failsOpen)
+		found, err := campaign.Exploration{Lock: lock.Name, Given: lock, Seed: 1, Runs: 30}.Run(t.Context())
+		if err != nil || len(found.Failures)+found.Inconclusive > 0 {
+			t.Fatalf("%v, %+v", err, found)
+		}
+		hasBug := slices.ContainsFunc(found.Defects, func(d judge.Defect) bool { return d.Severity == checks.Bug })
+		if hasBug != failsOpen {
+			t.Errorf("fails open: %v, but the search reports a bug: %v", failsOpen, hasBug)
+		}
+	}
+}
+
+// A holder that is cut off loses a lease in a row when that expires, and not because its connection has broken.
+func TestAConnectionExplainsNoExpiry(t *testing.T) {
+	job := store.Job{Scenario: "partition-holder", Lock: "plain-row", World: "sim", Seed: 1, Auto: true}
+	run := campaign.Runner{Given: plainRowLock(t, false)}.Play(t.Context(), []store.Job{job})[0]
+	incidents := judge.IncidentsOf(run)
+	if len(incidents) != 1 || incidents[0].Key != "no-renewal" {
+		t.Errorf("the causes are %+v (%s)", incidents, run.Error)
+	}
+}
+
+func TestRandomFaultsAimAtTheLeader(t *testing.T) {
+	lock := findLock(t, "etcd")
+	job := store.Job{Scenario: "random-faults", Lock: lock.Name, World: "sim", Seed: 1, Nemesis: "failover"}
+	job.TimeLimit = 90 * time.Second
+	run, h := campaign.Play(t.Context(), job, "")
+	if run.Error != "" {
+		t.Fatal(run.Error)
+	}
+	deposed := 0
+	for _, e := range h.Events {
+		if e.Nemesis != nil && e.Nemesis.Phase == history.Start {
+			deposed++
+		}
+	}
+	if incidents := judge.IncidentsOf(run); deposed == 0 || len(incidents) > 0 {
+		t.Errorf("%d leaders were deposed, with the causes %+v", deposed, incidents)
+	}
+}
