@@ -69,14 +69,13 @@ const maxStepLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
-	if file.Store == string(cluster.ZooKeeper) || file.Store == string(cluster.Postgres) {
+	if file.Store != "" {
 		s := checkStartup(file)
 		s.Remark = "single calls are checked only on Redis"
 		return []Step{s}, nil
 	}
-	if file.Store != "" {
-		why := fmt.Sprintf("this check has only Redis; try the adapter on %s with: holdfast run calm --on process --lock %s", file.Store, file.Spec().File)
-		return []Step{{What: "can be checked", Wrong: why, Unknown: true}}, nil
+	if file.MayBeLauncher() {
+		checkStartup(file) // the steps report any failure
 	}
 	clients := max(file.Permits, 1) + 1
 	t := &trial{file: file, spec: file.Spec(), ttl: cmp.Or(file.FixedTTL, defaultTTL), locks: make([]impl.Lock, clients), held: make([]impl.Lease, clients)}
