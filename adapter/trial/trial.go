@@ -69,14 +69,10 @@ const maxStepLines = 40
 
 // Of checks an adapter. It stops at the first failure that makes later steps meaningless.
 func Of(file *adapter.File) (steps []Step, err error) {
-	if cluster.Topology(file.Store).HasLeader() { // it runs in virtual time
+	if file.Store != "" {
 		s := checkStartup(file)
 		s.Remark = "single calls are checked only on Redis"
 		return []Step{s}, nil
-	}
-	if file.Store != "" {
-		why := fmt.Sprintf("this check has only Redis; try the adapter on %s with: holdfast run calm --on process --lock %s", file.Store, file.Spec().File)
-		return []Step{{What: "can be checked", Wrong: why, Unknown: true}}, nil
 	}
 	if file.MayBeLauncher() {
 		checkStartup(file) // the steps report any failure
