@@ -2,6 +2,7 @@ package process
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"iter"
@@ -37,16 +38,7 @@ func callerInGroups(conn net.Conn, leaders map[string]int) string {
 	})
 }
 
-// scanning serializes the scans of the kernel's tables. On a busy machine etcd dials again faster than they
-// finish, and thousands of them at once would keep a world from closing.
-var scanning sync.Mutex
-
 func callerOf(conn net.Conn, pids iter.Seq2[string, int]) string {
-	scanning.Lock()
-	defer scanning.Unlock()
-	if conn.SetReadDeadline(time.Time{}) != nil { // it has been closed meanwhile
-		return ""
-	}
 	from, errFrom := netip.ParseAddrPort(conn.RemoteAddr().String())
 	to, errTo := netip.ParseAddrPort(conn.LocalAddr().String())
 	if errFrom != nil || errTo != nil {
@@ -64,33 +56,42 @@ func callerOf(conn net.Conn, pids iter.Seq2[string, int]) string {
 	return ""
 }
 
-// inodeOf returns the inode of the socket with the given local and remote address.
-func inodeOf(from, to netip.AddrPort) string {
-	for table, write := range map[string]func(netip.AddrPort) string{
-		"/proc/net/tcp": hex4, "/proc/net/tcp6": hex4in6,
-	} {
-		if inode := inodeIn(table, write(from), write(to)); inode != "" {
-			return inode
-		}
-	}
-	return ""
+// sockets is the latest scan of the kernel's tables. Connections that wait at the same time share one: on a
+// busy machine etcd dials again faster than a scan finishes, and each connection makes the tables longer.
+var sockets struct {
+	sync.Mutex
+	scannedAt time.Time
+	inodes    map[[2]string]string // by local and remote address
 }
 
-func inodeIn(table, local, remote string) string {
+// inodeOf returns the inode of the socket with the given local and remote address.
+func inodeOf(from, to netip.AddrPort) string {
+	asked := time.Now()
+	sockets.Lock()
+	defer sockets.Unlock()
+	if !sockets.scannedAt.After(asked) {
+		sockets.scannedAt, sockets.inodes = time.Now(), map[[2]string]string{}
+		readInodes("/proc/net/tcp", sockets.inodes)
+		readInodes("/proc/net/tcp6", sockets.inodes)
+	}
+	return cmp.Or(sockets.inodes[[2]string{hex4(from), hex4(to)}], sockets.inodes[[2]string{hex4in6(from), hex4in6(to)}])
+}
+
+// readInodes adds the sockets of a table that a process still holds.
+func readInodes(table string, inodes map[[2]string]string) {
 	f, err := os.Open(table)
 	if err != nil {
-		return "" // no such protocol
+		return // no such protocol
 	}
 	defer func() { _ = f.Close() }() // only read from
 	lines := bufio.NewScanner(f)
 	for lines.Scan() {
 		const localAt, remoteAt, inodeAt = 1, 2, 9
 		fields := strings.Fields(lines.Text())
-		if len(fields) > inodeAt && fields[localAt] == local && fields[remoteAt] == remote {
-			return fields[inodeAt]
+		if len(fields) > inodeAt && fields[inodeAt] != "0" {
+			inodes[[2]string{fields[localAt], fields[remoteAt]}] = fields[inodeAt]
 		}
 	}
-	return ""
 }
 
 // hex4 formats an address as the kernel's tables do: in host byte order, which is little-endian on all

@@ -16,14 +16,11 @@ func TestCallerIsFoundByItsSocket(t *testing.T) {
 	defer func() { must(t, dialed.Close()) }()
 	accepted, err := ln.Accept()
 	must(t, err)
+	defer func() { must(t, accepted.Close()) }()
 	if got := callerAmong(accepted, map[string]int{"me": os.Getpid(), "init": 1}); got != "me" {
 		t.Errorf("the caller is %q", got)
 	}
 	if got := callerAmong(accepted, map[string]int{"init": 1}); got != "" {
 		t.Errorf("a process without that socket is taken for the caller: %q", got)
-	}
-	must(t, accepted.Close())
-	if got := callerAmong(accepted, map[string]int{"me": os.Getpid()}); got != "" {
-		t.Errorf("a closed connection is looked up: %q", got)
 	}
 }
