@@ -76,7 +76,10 @@ func TestParityOfEtcd(t *testing.T) {
 			continue
 		}
 		compared++
-		stall, explained := "", outcome(virtual[i]) == outcome(real[i]) && real[i].Error == ""
+		// Here the scenario expects either verdict, because the client checks its lease only once a second.
+		isChance := j.Scenario == "partition-holder" && asExpected(i, virtual[i]) && asExpected(i, real[i])
+		isSame := outcome(virtual[i]) == outcome(real[i]) && real[i].Error == ""
+		stall, explained := "", isSame || isChance
 		if !explained {
 			stall, explained = explainingStall(real[i], histories[i])
 		}
