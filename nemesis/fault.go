@@ -158,6 +158,9 @@ func (s Scene) resolveOne(target string) ([]string, error) {
 			primary, _, err := s.shard()
 			return []string{primary}, err
 		}
+		if s.Cluster.Topology().HasLeader() {
+			return s.resolveOne(wordLeader)
+		}
 		return []string{s.primary()}, nil
 	case wordReplicas:
 		if s.Cluster.Topology() == cluster.RedisCluster {

@@ -4,6 +4,7 @@ package catalogue
 
 import (
 	"github.com/holdfast-io/holdfast/adapter"
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/baselines/etcd"
 	"github.com/holdfast-io/holdfast/impl/baselines/postgres"
 	"github.com/holdfast-io/holdfast/impl/baselines/zookeeper"
@@ -51,7 +52,7 @@ func etcdEntry() Entry {
 		Granted:   etcd.Granted,
 		KeyPrefix: etcd.KeyPrefix,
 		Drift:     etcdKeepAlive,
-		Abilities: []string{AbilityFence, AbilityLost},
+		Abilities: []string{AbilityFence, AbilityLost, impl.AbilityRenews},
 		Promises: Promises{
 			AtomicCheckAndSet: "yes", Reentrant: "no", RenewsItself: "yes",
 			SurvivesNodeLoss: "yes", NeverDeletesAnothers: "yes", GCPauseTolerance: "with a guarded resource",
@@ -71,7 +72,7 @@ func zookeeperEntry() Entry {
 		Granted:   zookeeper.Granted,
 		KeyPrefix: zookeeper.KeyPrefix,
 		Drift:     zookeeperTouch,
-		Abilities: []string{AbilityFence, AbilityLost},
+		Abilities: []string{AbilityFence, AbilityLost, impl.AbilityRenews},
 		Promises: Promises{
 			AtomicCheckAndSet: "yes", Reentrant: "no", RenewsItself: "yes",
 			SurvivesNodeLoss: "yes", NeverDeletesAnothers: "yes", GCPauseTolerance: "with a guarded resource",

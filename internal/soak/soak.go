@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/internal/family"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
@@ -146,7 +147,9 @@ func (l *Lock) addRun(c *judge.Case) {
 			held := check.Figures[family.FigureHeldPercent]
 			l.HeldPercent += (held - l.HeldPercent) / float64(l.Runs) // the mean of the runs so far
 			for _, f := range family.All() {
-				if _, wasDrawn := check.Figures[f.FigureInjected()]; wasDrawn {
+				// The fault that deposes a leader is a kill or a partition, and counts as that.
+				isRenamed := f == family.Failover && cluster.Topology(l.Topology).HasLeader()
+				if _, wasDrawn := check.Figures[f.FigureInjected()]; wasDrawn && !isRenamed {
 					l.Faults = addFaults(l.Faults, Faults{
 						Family: f, Injected: figure(f.FigureInjected()),
 						MetHold: figure(f.FigureMetHold()), Skipped: figure(f.FigureSkipped()),

@@ -112,3 +112,15 @@ func TestRandomFaultsAimAtTheLeader(t *testing.T) {
 		t.Errorf("%d leaders were deposed, with the causes %+v", deposed, incidents)
 	}
 }
+
+// A waiter's guarantee counts from its call, and so may end before a pause that comes in its hold.
+func TestAPauseAfterALongWaitIsALimit(t *testing.T) {
+	const scenario = `{name: wait, about: A client waits and is then paused., clients: 2, length: 2.6ttl,
+  workload: {hold: 0.4ttl, think: 0.15ttl, retry: 0.1ttl, resource: guarded},
+  nemesis: [{when: {op: write, type: invoke, nth: 2}, pause: {client: caller}, for: 1.3ttl}]}`
+	job := store.Job{Scenario: "wait", Inline: scenario, Lock: findLock(t, "etcd").Name, World: "sim", Seed: 1, Auto: true}
+	run, _ := campaign.Play(t.Context(), job, "")
+	if incidents := judge.IncidentsOf(run); len(incidents) != 1 || incidents[0].Severity != checks.Limit {
+		t.Errorf("the causes are %+v (%s)", incidents, run.Error)
+	}
+}

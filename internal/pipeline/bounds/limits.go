@@ -59,6 +59,8 @@ func (s *Search) Limit(ctx context.Context, b Bounds, harm Harm, d Dimension) Li
 	case err != nil: // the search reports it
 	case d == TTL && l.ttls.Unit > grain:
 		l.step = l.ttls.Unit.Seconds()
+	case calm.isUntraced:
+		l.allowance = l.unit(pollInterval)
 	case !calm.hasLease:
 		l.allowance = l.unit(precision)
 	case !sc.seesNearMisses(calm, harm):

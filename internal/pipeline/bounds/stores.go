@@ -18,6 +18,10 @@ const maxRequests = 4
 // burstGap separates two requests. What follows sooner belongs to the first, as an acknowledgment does.
 const burstGap = 20 * time.Millisecond
 
+// pollInterval is how late a rival may be that polls inside its library. No trace shows when it could have got in,
+// so a limit keeps that distance.
+const pollInterval = 100 * time.Millisecond
+
 // leader is the target of a fault that strikes whichever member leads.
 const leader = "leader"
 

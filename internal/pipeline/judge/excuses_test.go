@@ -115,6 +115,10 @@ func TestCauseWithoutATrace(t *testing.T) {
 	for _, c := range []struct{ name, lock, settings, faults, exemption string }{
 		{"a jump past the expiry", "basic", shortWork, inHold + "clock: {node: n1, jump: 2ttl}}", "clock-jump"},
 		{"a fast clock", "basic", shortWork, inHold + "clock: {node: n1, rate: 50}}", "clock-jump"},
+		{"a small step late in a lease", "basic", "workload: {hold: 1.1ttl, stagger: 0.97ttl}\nlength: 1ttl\n",
+			inHold + "clock: {node: n1, jump: 0.04ttl}}", "clock-jump"},
+		{"two steps that add up", "basic", shortWork,
+			inHold + "clock: {node: n1, jump: 0.5ttl}}, " + inHold + "clock: {node: n1, jump: 0.5ttl}}", "undetermined"},
 		{"an empty restart", "basic", shortWork,
 			inHold + "kill: {node: n1, restart: lose}, for: 0.01ttl}", "data-loss"},
 		{"a failover", "basic", replica + shortWork, unreplicated, "undetermined"},

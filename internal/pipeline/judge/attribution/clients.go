@@ -48,8 +48,12 @@ func (t *Trace) Overstays(holds []*facts.Acquisition) (all []Overstay) {
 
 func (t *Trace) overstay(a *facts.Acquisition, ended, seen, until int64) Overstay {
 	o := Overstay{Acquisition: a, Ended: ended, EndedBy: ended, Until: until}
-	if a.Alias == "" && t.renews() {
+	switch {
+	case a.Alias != "":
+	case t.renews():
 		o.EndedBy = seen
+	default: // the lease of an acquire that has waited may have begun only as it returned
+		o.EndedBy = max(ended, min(seen, a.Done+t.ttl))
 	}
 	return o
 }

@@ -26,10 +26,9 @@ type window struct {
 func (t *Trace) lossesInHold(a *facts.Acquisition, at int64) Evidence {
 	ended, _ := a.Outstayed(at)
 	ended = max(ended, a.LeaseEnd)
-	gain := max(ended-at, t.margin())
-	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: gain, what: a.Client + "'s lock"}
+	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: ended - at, what: a.Client + "'s lock"}
 	if t.renews() { // its renewals are invisible too
-		w.sureGain = t.ttl
+		w.gain, w.sureGain = max(w.gain, t.margin()), t.ttl
 	} else if ended <= at {
 		return Evidence{}
 	}
@@ -54,8 +53,16 @@ func (t *Trace) lossesBetween(w window) Evidence {
 		}
 	}
 	var suspect *Fault
+	gained := map[string]int64{} // steps that are each too small may add up
 	for _, x := range t.faults.During(w.from, w.to) {
-		switch isPossible, isCertain := t.destroys(x, w); {
+		isPossible, isCertain := t.destroys(x, w)
+		if x.is(clock) && !t.History.Header.Subscribed {
+			for _, node := range x.On {
+				gained[node] += min(x.gain(w.from, w.to), w.gain)
+				isPossible = isPossible || gained[node] >= w.gain
+			}
+		}
+		switch {
 		case isCertain:
 			e.Acts = append(e.Acts, Act{Nodes: x.On, ByClock: x.is(clock), What: fmt.Sprintf("%s ended %s", x, w.what)})
 		case isPossible && suspect == nil:
