@@ -24,12 +24,12 @@ func (w *World) hangUp(c *conn) {
 		w.halfOpen = append(w.halfOpen, c)
 		return
 	}
-	at, cuts := c.up.arrival(time.Now(), c.rng, c.lastUp), c.up.cuts
+	at := c.up.arrival(time.Now(), c.rng, c.lastUp)
 	c.lastUp = at
 	w.afterLocked(at, func() {
 		w.mu.Lock()
 		c.up.arrived(at)
-		lost := c.up.cut == cluster.Drop || c.up.cuts != cuts
+		lost := c.up.cut == cluster.Drop // after a cut that has healed meanwhile, nothing would resend it
 		if lost {
 			w.halfOpen = append(w.halfOpen, c)
 		}
