@@ -93,16 +93,28 @@ func TestAFaultThatTheWorldLacksGivesUnknown(t *testing.T) {
 	}
 }
 
-// A cut beside a pause explains nothing about a lease in a row, but ends the session that is an advisory lock.
-func TestOnlyTheAdvisoryLockIsLostWithItsConnection(t *testing.T) {
-	const scenario = `{name: case, about: A case., clients: 2, workload: {hold: 0.4ttl}, length: 3ttl, nemesis: [
-		{when: {at: 0.1ttl}, pause: {client: c1}, for: 2ttl},
-		{when: {at: 0.2ttl}, cut: {from: [c1], to: [n1], mode: reset}, for: 0.1ttl}]}`
-	for lock, want := range map[string]string{row: "no-renewal", advisory: "connection-loss"} {
-		r := play(t, store.Job{Scenario: "case", Inline: strings.ReplaceAll(scenario, "\t", " "), Lock: lock, Auto: true})
+// A lease in a row ends by the clock, and an advisory lock with its session, whatever else happens.
+func TestEachLockHasItsOwnCauses(t *testing.T) {
+	const (
+		pauseAndCut = "{when: {at: 0.1ttl}, pause: {client: c1}, for: 2ttl}, " +
+			"{when: {at: 0.2ttl}, cut: {from: [c1], to: [n1], mode: reset}, for: 0.1ttl}"
+		killAndJump = "{when: {at: 0.02ttl}, kill: {node: n1, restart: keep}, for: 0.02ttl}, " +
+			"{when: {at: 0.03ttl}, clock: {node: n1, jump: 2ttl}}"
+		// The holder cannot release, and its lease ends a hundredth of a TTL early.
+		slightDrift = "{when: {at: 0.2ttl}, cut: {from: [c1], to: [n1], mode: reset}}, " +
+			"{when: {at: 0.89ttl}, clock: {node: n1, rate: 1.1}}"
+	)
+	for _, c := range []struct{ lock, faults, cause string }{
+		{row, pauseAndCut, "no-renewal"}, {advisory, pauseAndCut, "connection-loss"},
+		{row, killAndJump, "clock-jump"}, {advisory, killAndJump, "connection-loss"},
+		{row, slightDrift, "clock-jump"},
+	} {
+		const settings = "name: case, about: A case., clients: 2, workload: {hold: 0.4ttl}, length: 3ttl"
+		text := "{" + settings + ", nemesis: [" + c.faults + "]}"
+		r := play(t, store.Job{Scenario: "case", Inline: text, Lock: c.lock, Auto: true})
 		i := slices.IndexFunc(r.Checks, func(c checker.Result) bool { return c.Verdict == checker.Violation })
-		if i < 0 || r.Checks[i].Violations[0].Exemption != want {
-			t.Errorf("%s gives %s, want the cause %s: %+v", lock, r.Outcome, want, r.Checks[max(i, 0)])
+		if i < 0 || r.Checks[i].Violations[0].Exemption != c.cause {
+			t.Errorf("%s under %s gives %s, want the cause %s", c.lock, c.faults, r.Outcome, c.cause)
 		}
 	}
 }

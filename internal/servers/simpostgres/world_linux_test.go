@@ -103,6 +103,17 @@ func TestARestartKeepsOnlyWhatWasCommitted(t *testing.T) {
 	})
 }
 
+// A real server may or may not have written what no commit has waited for.
+func TestACrashLosesNoPartOfTheLog(t *testing.T) {
+	inSoundWorld(t, func(w *world) {
+		s := w.connect("c1")
+		s.expect("CREATE SEQUENCE fence", "")
+		s.expect("BEGIN; SELECT nextval('fence')", "1")
+		w.must(errors.Join(w.Kill(w.ctx, node), w.Restart(w.ctx, node, cluster.Keep)))
+		w.connect("c1").expect("SELECT nextval('fence')", "34")
+	})
+}
+
 func TestAStallHoldsBackRequestsAndTimeouts(t *testing.T) {
 	inSoundWorld(t, func(w *world) {
 		holder, waiter := w.connect("c1"), w.connect("c2")
@@ -185,6 +196,16 @@ func TestASessionEndsWhenTheServerLearnsOfIt(t *testing.T) {
 			func(w *world) error { return errors.Join(w.Cut(w.ctx, link, cluster.Drop), w.CrashClient(w.ctx, "c1")) },
 			func(w *world) error { return w.Mend(w.ctx, link) }, time.Hour,
 		},
+		"crash on a slow link, which is cut and healed": {
+			fault: func(w *world) error {
+				return errors.Join(w.Delay(w.ctx, link, time.Hour), w.CrashClient(w.ctx, "c1"),
+					w.Cut(w.ctx, link, cluster.Drop), w.Mend(w.ctx, link))
+			},
+			freedAt: time.Hour,
+		},
+		"reset of the replies, and then of the requests": {fault: func(w *world) error {
+			return errors.Join(w.Cut(w.ctx, link.Back(), cluster.Reset), w.Cut(w.ctx, link, cluster.Reset))
+		}},
 		"crash in a stall": {
 			func(w *world) error { return errors.Join(w.Stall(w.ctx, node), w.CrashClient(w.ctx, "c1")) },
 			func(w *world) error { return w.Unstall(w.ctx, node) }, time.Hour,
@@ -198,7 +219,7 @@ func TestASessionEndsWhenTheServerLearnsOfIt(t *testing.T) {
 				if c.heal != nil {
 					time.AfterFunc(time.Hour, func() { w.must(c.heal(w)) })
 				}
-				waiter.expect(lock, "")
+				waiter.expect("SET lock_timeout = '2h'; "+lock, "")
 				w.isAt(c.freedAt)
 			})
 		})

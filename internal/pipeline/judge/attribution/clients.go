@@ -261,11 +261,17 @@ func (t *Trace) BrokenConnection(a *facts.Acquisition, before int64) *Fault {
 		switch {
 		case !endsIt || !t.liesBetween(x, a.Client, "") || x.is(kill) && x.Start < a.LeaseStart:
 			return false
-		case h.Topology == string(cluster.Postgres): // a lease that can be extended is in a row, and needs no connection
-			return !h.Has(impl.AbilityExtend) && x.is(cut, partition, disconnect, kill)
+		case t.mayBeSession():
+			return x.is(cut, partition, disconnect, kill)
 		}
 		return h.Subscribed
 	})
+}
+
+// mayBeSession reports whether the lock may be a session of PostgreSQL. A lease that can be extended is in a row.
+func (t *Trace) mayBeSession() bool {
+	h := &t.History.Header
+	return h.Topology == string(cluster.Postgres) && !h.Has(impl.AbilityExtend)
 }
 
 // WriteObstacle returns a fault that held up a holder or its way to the resource during its hold, or nil.

@@ -26,11 +26,13 @@ type window struct {
 func (t *Trace) lossesInHold(a *facts.Acquisition, at int64) Evidence {
 	ended, _ := a.Outstayed(at)
 	ended = max(ended, a.LeaseEnd)
-	gain := max(ended-at, t.margin())
-	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: gain, what: a.Client + "'s lock"}
-	if t.renews() { // its renewals are invisible too
-		w.sureGain = t.ttl
-	} else if ended <= at {
+	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: ended - at, what: a.Client + "'s lock"}
+	switch {
+	case t.mayBeSession() && t.BrokenConnection(a, at) != nil: // a session has no expiry that a clock could reach
+		return Evidence{}
+	case t.renews(): // its renewals are invisible too
+		w.gain, w.sureGain = max(w.gain, t.margin()), t.ttl
+	case ended <= at:
 		return Evidence{}
 	}
 	return t.lossesBetween(w)
