@@ -1,4 +1,5 @@
-// Package database runs the PostgreSQL and MySQL servers of holdfast test, whose clock is virtual.
+// Package database runs the PostgreSQL and MySQL servers of holdfast test, whose clock is virtual. The simulator runs
+// locks on that PostgreSQL too.
 //
 // A [Template] is a data directory that no server uses. Each [Server] runs on a copy of a template, and returns to that
 // state before each run. A library in adapter/virtual/library gives the server its clock, and lets holdfast control
@@ -50,7 +51,7 @@ func (i Installation) Files() []string {
 // Template is the data from which each run starts. Worker processes get it as JSON.
 type Template struct {
 	Installation
-	// Settings are the user's settings of the server, in the form NAME=VALUE.
+	// Settings are further settings of the server, in the form NAME=VALUE.
 	Settings []string `json:",omitempty"`
 	// Library is the path of the servers' preload library.
 	Library string

@@ -174,7 +174,8 @@ func TestTheWallClockChanges(t *testing.T) {
 
 // PostgreSQL sets a timer of the kernel, which no jump moves, and compares the wall clock when that fires.
 func TestOnlyAJumpBackMovesATimeout(t *testing.T) {
-	for jump, want := range map[time.Duration]time.Duration{time.Hour: time.Minute, -time.Hour: time.Hour + time.Minute} {
+	timeoutAfter := map[time.Duration]time.Duration{time.Hour: time.Minute, -time.Hour: time.Hour + time.Minute}
+	for jump, want := range timeoutAfter {
 		inSoundWorld(t, func(w *world) {
 			w.connect("c1").expect(lock, "")
 			time.AfterFunc(30*time.Second, func() { w.must(w.JumpClock(w.ctx, node, jump)) })
