@@ -56,8 +56,16 @@ func (t *Trace) lossesBetween(w window) Evidence {
 		}
 	}
 	var suspect *Fault
+	gained := map[string]int64{} // steps that are each too small may add up
 	for _, x := range t.faults.During(w.from, w.to) {
-		switch isPossible, isCertain := t.destroys(x, w); {
+		isPossible, isCertain := t.destroys(x, w)
+		if x.is(clock) && !t.History.Header.Subscribed {
+			for _, node := range x.On {
+				gained[node] += min(x.gain(w.from, w.to), w.gain)
+				isPossible = isPossible || gained[node] >= w.gain
+			}
+		}
+		switch {
 		case isCertain:
 			e.Acts = append(e.Acts, Act{Nodes: x.On, ByClock: x.is(clock), What: fmt.Sprintf("%s ended %s", x, w.what)})
 		case isPossible && suspect == nil:
