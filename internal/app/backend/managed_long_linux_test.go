@@ -16,8 +16,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 )
 
-func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
-
 // The answers that the managed server must give are those of an ordinary server in real time.
 func TestTimersOfARealServer(t *testing.T) {
 	config, err := pgconn.ParseConfig(storetest.Postgres(t))

@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +35,19 @@ const mysqlSchema = `CREATE DATABASE shop; USE shop; ` + mysqlSeats + `;
 	CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW UPDATE seats SET n = n + 1 WHERE id = 2;
 	CREATE TABLE volatile (id int) ENGINE = MEMORY; INSERT INTO volatile VALUES (4);
 	CREATE DEFINER = production@'10.%' VIEW kept AS SELECT id FROM volatile;
+	CREATE TABLE audit_log (id int PRIMARY KEY);
+	CREATE PROCEDURE undecided() BEGIN
+		DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
+		INSERT INTO audit_log VALUES (1);
+		START TRANSACTION; INSERT INTO audit_log VALUES (2); ROLLBACK;
+		START TRANSACTION; INSERT INTO audit_log VALUES (3);
+		SAVEPOINT a; INSERT INTO audit_log VALUES (4); ROLLBACK TO a;
+		INSERT INTO audit_log VALUES (5), (1);
+		INSERT INTO audit_log VALUES (6);
+		COMMIT; START TRANSACTION; SELECT MAX(id) INTO @id FROM audit_log; ROLLBACK;
+		INSERT INTO audit_log VALUES (7);
+	END;
+	CREATE PROCEDURE failing() BEGIN INSERT INTO audit_log VALUES (8); INSERT INTO audit_log VALUES (9), (1); END;
 	CREATE TABLE odd (id binary(16) PRIMARY KEY, flag bit(1), doc json, at timestamp NULL, body longblob, ` +
 	"`a'b` int(5) zerofill) ENGINE = MyISAM"
 
@@ -141,6 +153,11 @@ type withoutReports struct {
 	unread  []byte
 }
 
+func (c *withoutReports) Write(b []byte) (int, error) {
+	c.decoder.Request(b)
+	return c.tcpConn.Write(b)
+}
+
 func (c *withoutReports) Read(b []byte) (int, error) {
 	for len(c.unread) == 0 {
 		n, err := c.tcpConn.Read(b)
@@ -158,10 +175,7 @@ func (c *withoutReports) Read(b []byte) (int, error) {
 // tryMySQL makes one run, in which all sessions ask for a database.
 func tryMySQL(t *testing.T, n *Network, database string, sessions [][]step) (results [][]string, err error) {
 	config := mysqlConfig("tcp", "db.internal:3306", database)
-	config.DialFunc = func(_ context.Context, _, address string) (net.Conn, error) {
-		conn, _, err := n.Dial(address)
-		return &withoutReports{tcpConn: tcpConn{conn}, decoder: wire.NewRowDecoder(wire.MySQL)}, err
-	}
+	config.DialFunc = dialWithoutReports(n, wire.MySQL)
 	synctest.Test(t, func(t *testing.T) {
 		sleepToEpoch()
 		results = runSteps(sessions, func() (func(string) string, func()) { return mysqlSession(t, config) })
@@ -271,6 +285,28 @@ var mysqlRowCases = [][2]string{
 	{"UPDATE seats SET n = 8 WHERE id = 1", "update seats(1) n rolled back"},
 	{"INSERT INTO odd VALUES (REPEAT(0xff, 16), 1, '[1]', NOW(), REPEAT(0xfe, 99999), 12)",
 		"insert odd(?) a'b at body doc flag"},
+	{"ROLLBACK", ""},
+
+	{"XA START 'a'", ""},
+	{"UPDATE seats SET n = 9 WHERE id = 1", "update seats(1) n rolled back"},
+	{"XA END 'a'", ""},
+	{"XA ROLLBACK 'a'", ""},
+	{"XA START 'b'; UPDATE seats SET n = 10 WHERE id = 1; XA END 'b'; XA PREPARE 'b'", "update seats(1) n rolled back"},
+	{"XA ROLLBACK 'b'", ""},
+	{"XA START 'c'; UPDATE seats SET n = 11 WHERE id = 1; XA END 'c'; XA PREPARE 'c'", "update seats(1) n"},
+	{"XA COMMIT 'c'", ""},
+	{"CALL undecided()", "insert audit_log(1); insert audit_log(2) rolled back; insert audit_log(3); " +
+		"insert audit_log(4) rolled back; insert audit_log(5) rolled back; insert audit_log(6); insert audit_log(7)"},
+	{"CALL failing()", "insert audit_log(8); insert audit_log(9) rolled back"},
+	{"PREPARE take_back FROM 'ROLLBACK'; SET autocommit = 0; SELECT n FROM seats", ""},
+	{"UPDATE seats SET n = 12 WHERE id = 1", "update seats(1) n rolled back"},
+	{"EXECUTE take_back", ""},
+	{"UPDATE seats SET n = 13 WHERE id = 1", "update seats(1) n"},
+	{"LOCK TABLES seats WRITE", ""},
+	{"UPDATE seats SET n = 14 WHERE id = 1", "update seats(1) n rolled back"},
+	{"ROLLBACK; UNLOCK TABLES; SET autocommit = 1", ""},
+	{"BEGIN; UPDATE seats SET n = 15 WHERE id = 1", "update seats(1) n"},
+	{"CREATE TABLE seats (a int)", ", failed"},
 	{"ROLLBACK", ""},
 
 	{"UPDATE users SET id = 6 WHERE id = 5", "update users(6) id; update notes(8) author"},

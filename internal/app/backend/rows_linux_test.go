@@ -26,6 +26,20 @@ var rowCases = [][2]string{
 	{"SET client_min_messages = error; DELETE FROM seats WHERE id = 2", "delete seats(2) n made"},
 	{"INSERT INTO seats (id) VALUES (3); SELECT 1 / 0", "insert seats(3) n made rolled back"},
 
+	{`DO $$ BEGIN
+		INSERT INTO seats (id) VALUES (4); COMMIT; INSERT INTO seats (id) VALUES (5); ROLLBACK;
+		INSERT INTO seats (id) VALUES (6); END $$`,
+		"insert seats(4) n made; insert seats(5) n made rolled back; insert seats(6) n made"},
+	{`DO $$ BEGIN
+		DELETE FROM seats WHERE id = 4;
+		BEGIN DELETE FROM seats WHERE id = 6; PERFORM 1 / 0; EXCEPTION WHEN OTHERS THEN END; END $$`,
+		"delete seats(4) n made; delete seats(6) n made rolled back"},
+	{"DO $$ BEGIN DELETE FROM seats WHERE id = 6; COMMIT; PERFORM 1 / 0; END $$", "delete seats(6) n made, failed"},
+	{"BEGIN; UPDATE seats SET n = 6; SAVEPOINT a; SAVEPOINT \"A\"", "update seats(1) n"},
+	{"UPDATE seats SET n = 7; SAVEPOINT a; UPDATE seats SET n = 8; RELEASE a",
+		"update seats(1) n rolled back; update seats(1) n rolled back"},
+	{"SAVEPOINT a; ROLLBACK TO \"A\"; COMMIT", ""},
+
 	{"CREATE TABLE parts (a int, b int, PRIMARY KEY (a)) PARTITION BY LIST (a)", ""},
 	{"CREATE TABLE one PARTITION OF parts FOR VALUES IN (1); CREATE TABLE two (LIKE parts)", ""},
 	{"ALTER TABLE parts ATTACH PARTITION two FOR VALUES IN (2)", ""},
@@ -133,8 +147,9 @@ func wantRows(t *testing.T, cases [][2]string, run func(statements []string) []t
 	requests := run(statements)
 	for i, c := range cases {
 		e := &requests[i]
-		hasFailed := e.Got(trace.Failed) && !strings.HasSuffix(c[1], "rolled back")
-		if got := describeRows(e); got != c[1] || hasFailed {
+		want, mayFail := strings.CutSuffix(c[1], ", failed")
+		hasFailed := e.Got(trace.Failed) && !mayFail && !strings.HasSuffix(want, "rolled back")
+		if got := describeRows(e); got != want || hasFailed {
 			t.Errorf("%s -> %s: got %q, want %q", c[0], e.ShownReply, got, c[1])
 		}
 	}

@@ -42,6 +42,8 @@ type table struct {
 	Indexes [][]string
 	// Cascades are the foreign keys of other tables whose rows change with the rows of this table.
 	Cascades []cascade
+	// IsReferenced is true if any foreign key leads to the table.
+	IsReferenced bool
 	// Events are the statements for which the application has triggers, and ownTriggers are holdfast's triggers.
 	Events      []string
 	ownTriggers []string
@@ -114,6 +116,7 @@ var tableDetails = []struct {
 		func(t *table, row []string) {
 			changes := func(rule string) bool { return rule == "CASCADE" || rule == "SET NULL" }
 			key := cascade{tableName{row[0], row[1]}, row[2], changes(row[3]), changes(row[4])}
+			t.IsReferenced = true
 			if key.OnDelete || key.OnUpdate {
 				t.Cascades = append(t.Cascades, key)
 			}

@@ -121,6 +121,7 @@ GRANT ALL ON *.* TO ` + mysqlAccount + `@localhost, root@'%' WITH GRANT OPTION;
 CREATE FUNCTION holdfast_touch RETURNS INTEGER SONAME '3';
 CREATE FUNCTION holdfast_report RETURNS INTEGER SONAME '3';
 CREATE FUNCTION holdfast_ask RETURNS INTEGER SONAME '3';
+CREATE FUNCTION holdfast_locate RETURNS INTEGER SONAME '3';
 CREATE FUNCTION holdfast_begin_run RETURNS INTEGER SONAME '3'`
 
 // ownSession overrides the user's settings. It lets a copy keep any value, and no statement wait for long.
@@ -148,7 +149,12 @@ func (m *mysql) start(ctx context.Context) (err error) {
 	}
 	m.shared.phase.Store(serving)
 	if m.template.isNew {
-		return m.exec(ctx, mysqlSetUp)
+		if err := m.exec(ctx, mysqlSetUp); err != nil {
+			return err
+		}
+	}
+	if err := m.locateFields(ctx); err != nil || m.template.isNew {
+		return err
 	}
 	if m.saved == nil {
 		if m.saved, err = readSavedData(m.dir); err != nil {

@@ -39,44 +39,70 @@ func (m *mysql) watchTables(ctx context.Context) (err error) {
 	return nil
 }
 
-// triggerBody needs a table's ID and a statement. An error, as after the removal of a column in the same request, must
+// triggerBody needs a condition and a statement. An error, as after the removal of a column in the same request, must
 // not fail the program's statement.
-const triggerBody = `BEGIN
-  DECLARE CONTINUE HANDLER FOR SQLEXCEPTION DO holdfast_report(NULL);
-  IF holdfast_touch(%d) THEN %s END IF;
-END`
+const triggerBody = `IF %s THEN BEGIN
+  DECLARE CONTINUE HANDLER FOR SQLEXCEPTION ` + reportUnknown + `
+  %s
+END; END IF`
+
+const reportUnknown = "DO holdfast_report(NULL, NULL, NULL);"
+
+// triggerEvents and the two bits describe a trigger to the library, whose mysql.h has the same constants.
+var triggerEvents = map[string]int{"BEFORE INSERT": 1, "AFTER INSERT": 2, "AFTER DELETE": 3}
+
+const hasOtherTrigger, keepsIdenticalRows = 4, 8
+
+// touch returns the call with which a trigger begins.
+func (t *table) touch(when string) string {
+	bits := triggerEvents[when]
+	if change, isAfter := strings.CutPrefix(when, "AFTER "); isAfter && slices.Contains(t.Events, change) {
+		bits |= hasOtherTrigger
+	}
+	// Only in such a table does REPLACE update a row in place, and then it does not count an identical row twice.
+	hasOwnTrigger := slices.Contains(t.Events, "INSERT") || slices.Contains(t.Events, "DELETE")
+	isOrdinary := t.HasTransactions && !t.KeepsHistory
+	if isOrdinary && len(t.Indexes) == 1 && !t.IsReferenced && !hasOwnTrigger {
+		bits |= keepsIdenticalRows
+	}
+	return fmt.Sprintf("holdfast_touch(%d, %d)", t.id(), bits)
+}
 
 // triggers returns the definitions of a table's triggers, from BEFORE or AFTER on.
 func (c *catalog) triggers(t *table) []string {
 	define := func(when, body string) string { return when + " ON " + t.quoted() + " FOR EACH ROW " + body }
-	guard := func(statement string) string { return fmt.Sprintf(triggerBody, t.id(), statement) }
-	report := func(change, values string) string {
-		return fmt.Sprintf("DO holdfast_report(JSON_OBJECT(%s, 'change', '%s', %s));", c.describe(t), change, values)
+	guard := func(when, statement string) string {
+		return define(when, fmt.Sprintf(triggerBody, t.touch(when), statement))
 	}
-	oldRow, newRow := "'old', "+t.object("OLD."), "'new', "+t.object("NEW.")
+	report := func(change, values string) string {
+		const zone = "'zone', TIMESTAMPDIFF(SECOND, UTC_TIMESTAMP(), NOW())"
+		return fmt.Sprintf("DO holdfast_report(JSON_OBJECT(%s, 'change', '%s', %s), %s);",
+			c.describe(t), change, zone, values)
+	}
+	oldRow, newRow := t.object("OLD."), t.object("NEW.")
 	all := []string{
 		// An insert that fails also advances AUTO_INCREMENT.
-		define("BEFORE INSERT", fmt.Sprintf("DO holdfast_touch(%d)", t.id())),
-		define("AFTER INSERT", guard(report("INSERT", newRow))),
+		define("BEFORE INSERT", "DO "+t.touch("BEFORE INSERT")),
+		guard("AFTER INSERT", report("INSERT", "NULL, "+newRow)),
 	}
-	for _, event := range [][2]string{{"UPDATE", oldRow + ", " + newRow}, {"DELETE", oldRow}} {
+	for _, event := range [][2]string{{"UPDATE", oldRow + ", " + newRow}, {"DELETE", oldRow + ", NULL"}} {
 		change, own := event[0], report(event[0], event[1])
 		ask := func(isAfter bool) string { return fmt.Sprintf("DO holdfast_ask(%d);", cascadeQuestion(t, isAfter)) }
 		cascades := t.cascadeCondition(change)
 		switch {
 		case cascades == "":
 		case slices.Contains(t.Events, change): // the application's trigger may change the same tables
-			own += fmt.Sprintf(" IF %s THEN DO holdfast_report(NULL); END IF;", cascades)
+			own += fmt.Sprintf(" IF %s THEN %s END IF;", cascades, reportUnknown)
 		default:
 			before := fmt.Sprintf("IF %s THEN %s END IF;", cascades, ask(false))
-			all = append(all, define("BEFORE "+change, guard(before)))
+			all = append(all, guard("BEFORE "+change, before))
 			withCascade := own + " " + ask(true)
 			if slices.Contains(c.descendants(t), t) { // the answer includes the row itself
 				withCascade = ask(true)
 			}
 			own = fmt.Sprintf("IF %s THEN %s ELSE %s END IF;", cascades, withCascade, own)
 		}
-		all = append(all, define("AFTER "+change, guard(own)))
+		all = append(all, guard("AFTER "+change, own))
 	}
 	return all
 }
@@ -123,14 +149,14 @@ func (t *table) object(prefix string) string {
 
 // valueFormat returns the format of an expression for a value of a type. The result depends on no session's settings.
 func valueFormat(dataType string) string {
-	const isoTime = `, '%%Y-%%m-%%dT%%H:%%i:%%s.%%f')`
+	const isoTime = `, '%%Y-%%m-%%dT%%H:%%i:%%s.%%f`
 	switch dataType {
 	case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "float", "double", "bit", "year":
 		return "%s + 0"
 	case "datetime":
-		return "DATE_FORMAT(%s" + isoTime
+		return "DATE_FORMAT(%s" + isoTime + "')"
 	case "timestamp":
-		return "DATE_FORMAT(TIMESTAMP '1970-01-01 00:00:00' + INTERVAL UNIX_TIMESTAMP(%s) SECOND" + isoTime
+		return "DATE_FORMAT(TIMESTAMP '1970-01-01 00:00:00' + INTERVAL UNIX_TIMESTAMP(%s) SECOND" + isoTime + "Z')"
 	case "char", "varchar", "tinytext", "text", "mediumtext", "longtext", "json", "enum", "set", "date", "time", "uuid":
 		return "IF(LENGTH(%[1]s) <= 65536, CONVERT(%[1]s USING utf8mb4), CONVERT(SHA2(%[1]s, 224) USING utf8mb4))"
 	}

@@ -73,6 +73,8 @@ type mysql struct {
 	uploading  bool
 	statements map[uint64]*mysqlStatement
 	pending    []*mysqlCommand
+	// correction applies to the server's next packet.
+	correction mysqlCorrection
 }
 
 func newMySQL() *mysql {
@@ -135,9 +137,9 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 		return
 	case mysqlChangeUser:
 		c.state = mysqlLogin
-		d.reported.abort(true)
+		d.reported.abandon()
 	case mysqlResetConnection:
-		d.reported.abort(true)
+		d.reported.abandon()
 	case mysqlFieldList, mysqlFetch:
 		c.state = mysqlRows
 	case mysqlQuery:
@@ -167,11 +169,15 @@ func (d *mysql) Replies(b []byte) (replies []Reply) {
 	d.received.data = append(d.received.data, b...)
 	for {
 		unread := d.received.data
-		_, payload, ok := d.received.next()
+		sequence, payload, ok := d.received.next()
 		if ok && d.takeReport(payload) {
 			continue
 		}
-		d.reported.pass(unread[:len(unread)-len(d.received.data)])
+		packet := unread[:len(unread)-len(d.received.data)]
+		if corrected := d.correct(payload); corrected != nil {
+			packet, payload = mysqlPacketOf(sequence, corrected), corrected
+		}
+		d.reported.pass(packet)
 		switch {
 		case !ok:
 			return replies
@@ -225,7 +231,7 @@ func (d *mysql) fail(c *mysqlCommand, f mysqlFields) bool {
 		return false
 	}
 	// GET_LOCK reports a deadlock with the same code in MariaDB, and leaves the transaction open.
-	d.failStatement(c.result, code == deadlock && !c.result.tries)
+	d.inTransaction = d.inTransaction && (code != deadlock || c.result.tries)
 	c.result.fail(message, code == lockWaitTimeout || code == lockNowait)
 	return true
 }

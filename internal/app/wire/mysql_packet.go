@@ -81,6 +81,19 @@ func (f *mysqlFields) length() uint64 {
 	}
 }
 
+// appendMySQLLength appends a length-encoded integer.
+func appendMySQLLength(b []byte, n uint64) []byte {
+	switch {
+	case n < mysqlNull:
+		return append(b, byte(n))
+	case n < 1<<16:
+		return append(b, 0xfc, byte(n), byte(n>>8))
+	case n < 1<<24:
+		return append(b, 0xfd, byte(n), byte(n>>8), byte(n>>16))
+	}
+	return binary.LittleEndian.AppendUint64(append(b, 0xfe), n)
+}
+
 // text reads a length-encoded string.
 func (f *mysqlFields) text() string { return string(f.bytes(f.length())) }
 

@@ -1,6 +1,11 @@
 package wire
 
 import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -21,9 +26,16 @@ func (d *mysql) takeReport(payload []byte) bool {
 	if d.reported == nil || !isMySQLReport(payload) {
 		return false
 	}
+	var executing *result
 	if len(d.pending) > 0 {
-		d.reported.add(d.pending[0].result, parseRowReport(payload[len(MySQLRowMarker):]))
+		executing = d.pending[0].result
 	}
+	report := parseRowReport(payload[len(MySQLRowMarker):])
+	if report.mysqlCorrection == (mysqlCorrection{}) {
+		d.reported.add(executing, report)
+	}
+	d.correction.InsertID = cmp.Or(report.InsertID, d.correction.InsertID)
+	d.correction.Surplus += report.Surplus
 	return true
 }
 
@@ -31,42 +43,61 @@ func isMySQLReport(payload []byte) bool {
 	return len(payload) >= len(MySQLRowMarker) && string(payload[:len(MySQLRowMarker)]) == MySQLRowMarker
 }
 
-// completeStatement follows the result of a query's next statement. Unlike PostgreSQL, the server does not name the
-// statement in it.
+// completeStatement follows the result of a query's next statement.
 func (d *mysql) completeStatement(res *result, tag string) {
 	t, planned := d.reported, res.nextStatement()
 	switch {
 	case t == nil:
 	case planned.verb == "TRUNCATE": // it fires no trigger
-		t.add(res, rowReport{Table: strings.ToLower(planned.truncated), Change: string(trace.Truncated)})
+		table := strings.ToLower(planned.truncated)
+		t.add(res, rowReport{Table: table, Change: string(trace.Truncated), Permanent: true})
 	case res.query.defines && countIn(tag) > 0: // a new table has no triggers yet
 		res.omitsRows = true
-	case planned.beginsTransaction: // which commits the one before
-		t.complete(res, "COMMIT")
 	default:
-		t.complete(res, planned.verb)
-	}
-	if t != nil {
-		res.kept = len(res.changed)
+		t.complete(res)
 	}
 	res.complete(tag)
 }
 
-// failStatement rolls back the rows of a statement that has failed. The rest of its transaction stays, unless the
-// server has ended a deadlock.
-func (d *mysql) failStatement(res *result, isDeadlock bool) {
-	d.inTransaction = d.inTransaction && !isDeadlock
-	t := d.reported
-	if t == nil {
-		return
+// mysqlCorrection is what holdfast's triggers have changed in the result of a statement.
+type mysqlCorrection struct {
+	// InsertID is the argument of LAST_INSERT_ID(expr), which the result lacks.
+	InsertID *uint64
+	// Surplus is the number of identical rows that REPLACE has counted twice.
+	Surplus uint64
+}
+
+// correctedVerbs begin the statements whose result is that of the write itself, and not that of a stored program.
+var correctedVerbs = set("INSERT REPLACE UPDATE WITH LOAD EXECUTE")
+
+// duplicates matches the number of deleted rows in the result of a REPLACE.
+var duplicates = regexp.MustCompile(`(Duplicates|Deleted): (\d+)`)
+
+// correct returns the payload of a packet as a server without triggers sends it, or nil if it needs no change.
+func (d *mysql) correct(f mysqlFields) []byte {
+	c := d.correction
+	if len(f) == 0 || c == (mysqlCorrection{}) {
+		return nil
 	}
-	failed := res.changed[res.kept:]
-	if isProcedure := res.nextStatement().verb == "CALL"; isProcedure && len(failed) > 0 && !isDeadlock {
-		res.omitsRows = true // its earlier statements keep their effect
-		return
+	d.correction = mysqlCorrection{}
+	isResult := len(d.pending) > 0 && d.pending[0].state == mysqlResult
+	if !isResult || f.fixed(1) != mysqlOK || !correctedVerbs[d.pending[0].result.nextStatement().verb] {
+		return nil
 	}
-	t.rollBack(failed)
-	if isDeadlock {
-		t.end(trace.RolledBack)
+	const statusAndWarnings = 4
+	changed, id := f.length(), f.length()
+	if c.InsertID != nil {
+		id = *c.InsertID
 	}
+	corrected := appendMySQLLength([]byte{mysqlOK}, changed-min(c.Surplus, changed))
+	corrected = append(appendMySQLLength(corrected, id), f.bytes(statusAndWarnings)...)
+	if len(f) == 0 {
+		return corrected
+	}
+	info := duplicates.ReplaceAllFunc([]byte(f.text()), func(match []byte) []byte {
+		name, number, _ := bytes.Cut(match, []byte(" "))
+		deleted, _ := strconv.ParseUint(string(number), 10, 64) // it has only digits
+		return fmt.Appendf(nil, "%s %d", name, deleted-min(c.Surplus, deleted))
+	})
+	return append(append(appendMySQLLength(corrected, uint64(len(info))), info...), f...)
 }

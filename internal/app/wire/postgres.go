@@ -217,7 +217,7 @@ func (d *postgres) receive(kind byte, body []byte) (complete bool) {
 		res.addRow(func() []string { return postgresRow(body) })
 	case 'C':
 		tag, _ := cString(body)
-		d.reported.complete(res, tag)
+		d.reported.complete(res)
 		res.complete(tag)
 	}
 	if strings.IndexByte(postgresEnds[request.kind], kind) < 0 {
@@ -257,7 +257,9 @@ func postgresFields(body []byte) map[byte]string {
 // fail gives an error to the query that caused it, and reports whether the results are complete.
 func (d *postgres) fail(body []byte) (complete bool) {
 	fields := postgresFields(body)
-	d.reported.abort(fields['V'] == "FATAL")
+	if fields['V'] == "FATAL" {
+		d.reported.abandon()
+	}
 	request := d.pending[0]
 	res := request.result
 	for i := 1; res == nil && i < len(d.pending) && d.pending[i-1].kind != 'S' && d.pending[i-1].kind != 'Q'; i++ {

@@ -24,8 +24,8 @@ func (d *postgres) takeNotice(body []byte) bool {
 		return false
 	}
 	text, err := base64.StdEncoding.DecodeString(fields['M'])
-	if err != nil {
-		text = nil
+	if err != nil { // the library's notes are plain JSON
+		text = []byte(fields['M'])
 	}
 	d.reported.add(d.executing(), parseRowReport(text))
 	return true

@@ -37,6 +37,7 @@ BEGIN
   RAISE INFO USING ERRCODE = 'HF001', MESSAGE = encode(convert_to(json_build_object(
     'schema', nullif(names[1], 'public'), 'table', names[2],
     'change', TG_OP, 'key', TG_ARGV, 'old', old_columns, 'new', new_columns,
+    'zone', extract(timezone FROM now())::int,
     'incomplete', nullif(current_setting('holdfast.rows_' || TG_RELID, true), '')::int >= 200
   )::text, 'UTF8'), 'base64');
   RETURN NULL;

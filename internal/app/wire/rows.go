@@ -68,6 +68,17 @@ type rowReport struct {
 	Incomplete bool
 	// Permanent is true if no rollback undoes the change, as in a table of MyISAM.
 	Permanent bool
+	// Zone is the offset of the session's time zone in seconds, if the report has one.
+	Zone *int
+
+	// A report with one of the remaining fields is a note of the server's library, and has no row.
+
+	// Position applies to the rows that follow. Fate is what has become of the rows whose position is above Kept, or of
+	// all rows if that is 0.
+	Position *uint64
+	Fate     trace.Fate
+	Kept     uint64
+	mysqlCorrection
 }
 
 // parseRowReport reads JSON. A report that cannot be read stands for unknown rows.

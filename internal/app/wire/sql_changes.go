@@ -22,16 +22,13 @@ type plannedStatement struct {
 	effect Effect
 	// targets are the tables that it inserts into, updates or deletes from.
 	targets []string
-	// savepoint is the name that it sets, releases or rolls back to.
-	savepoint string
 	// verb is its first keyword, and truncated is the last name in a TRUNCATE.
-	verb, truncated   string
-	beginsTransaction bool
+	verb, truncated string
 }
 
 // plan returns the planned form of a statement with its verdicts.
 func (s *statement) plan(verdicts []verdict) (p plannedStatement) {
-	p.verb, p.beginsTransaction = s.verb, s.verdict().begins
+	p.verb = s.verb
 	if s.verb == "TRUNCATE" {
 		p.truncated = s.recent[0].key
 	}
@@ -42,10 +39,6 @@ func (s *statement) plan(verdicts []verdict) (p plannedStatement) {
 	}
 	for _, index := range s.targets {
 		p.targets = append(p.targets, s.tables[index])
-	}
-	isPartialRollback := s.verb == "ROLLBACK" && !s.verdict().rollsBack
-	if s.verb == "SAVEPOINT" || s.verb == "RELEASE" || isPartialRollback {
-		p.savepoint = s.recent[0].key
 	}
 	return p
 }

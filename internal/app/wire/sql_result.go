@@ -29,8 +29,6 @@ type result struct {
 	// changed are the first reported rows, and omitsRows is true if there may be others.
 	changed   []*Row
 	omitsRows bool
-	// kept counts the rows of the statements that have succeeded. Only MySQL keeps those after an error.
-	kept int
 }
 
 // fail records an error, unless there is an earlier one.

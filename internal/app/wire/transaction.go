@@ -13,24 +13,23 @@ func (s *session) TakeForClient() []byte {
 	return b
 }
 
-// transaction follows the reported rows of a session until their fate is known. It does not see a transaction or a
-// subtransaction that ends within a statement, as in a procedure or in a block with an exception handler.
+// transaction follows the reported rows of a session until the server reports their fate. So it need not know which
+// statements commit or roll back, or what a procedure does.
 type transaction struct {
-	// rows are the changes that are neither committed nor rolled back.
-	rows       []*Row
-	savepoints []savepoint
-	// isAborted is true after an error, until a rollback.
-	isAborted bool
+	// rows are the changes that are neither committed nor rolled back, and position is that of the next one.
+	rows     []pendingRow
+	position uint64
 	// isIncomplete is as in [rowReport].
 	isIncomplete bool
 
 	forClient []byte
 }
 
-type savepoint struct {
-	name string
-	// rows counts the transaction's rows before it.
-	rows int
+// pendingRow is a row with its position in its transaction. The position is 0 if the transaction has not changed any
+// value yet, as after an UPDATE that stores what was there.
+type pendingRow struct {
+	*Row
+	position uint64
 }
 
 // pass keeps bytes for the client. The receiver may be nil.
@@ -40,10 +39,15 @@ func (t *transaction) pass(b []byte) {
 	}
 }
 
-// add adds a reported row to the query that the server is executing, which may be nil.
+// add adds a report to the query that the server is executing, which may be nil.
 func (t *transaction) add(res *result, report rowReport) {
 	t.isIncomplete = t.isIncomplete || report.Incomplete
+	t.complete(res)
 	switch {
+	case report.Position != nil:
+		t.position = *report.Position
+	case report.Fate != "":
+		t.decide(report.Fate, report.Kept)
 	case res == nil:
 	case report.Table == "" || len(res.changed) == trace.MaxRows:
 		res.omitsRows = true
@@ -52,86 +56,43 @@ func (t *transaction) add(res *result, report rowReport) {
 		row.Fate, res.changed = trace.Committed, append(res.changed, row)
 	default:
 		row := report.row()
-		res.changed, t.rows = append(res.changed, row), append(t.rows, row)
+		res.changed, t.rows = append(res.changed, row), append(t.rows, pendingRow{row, t.position})
 	}
 }
 
-// complete follows the command tag of a query's next statement. The receiver may be nil.
-func (t *transaction) complete(res *result, tag string) {
-	if t == nil {
-		return
-	}
-	res.omitsRows = res.omitsRows || t.isIncomplete
-	name := res.nextStatement().savepoint
-	named := len(t.savepoints) - 1
-	for named >= 0 && t.savepoints[named].name != name {
-		named--
-	}
-	switch {
-	case tag == "COMMIT":
-		t.end(trace.Committed)
-	case tag == "PREPARE TRANSACTION": // any session may end it
-		t.end(trace.Uncommitted)
-	case tag == "SAVEPOINT":
-		t.savepoints = append(t.savepoints, savepoint{name, len(t.rows)})
-	case tag == "RELEASE" && named >= 0:
-		t.savepoints = t.savepoints[:named]
-	case tag == "ROLLBACK" && named >= 0:
-		t.savepoints, t.isAborted = t.savepoints[:named+1], false
-		t.rollBackToSavepoint()
-	case tag == "ROLLBACK":
-		t.end(trace.RolledBack)
+// complete notes that a query has run in the transaction. Both may be nil.
+func (t *transaction) complete(res *result) {
+	if t != nil && res != nil {
+		res.omitsRows = res.omitsRows || t.isIncomplete
 	}
 }
 
-// abort follows an error. The receiver may be nil.
-func (t *transaction) abort(isFatal bool) {
-	switch {
-	case t == nil:
-	case isFatal:
-		t.end(trace.RolledBack)
-	default:
-		t.isAborted = true
-		t.rollBackToSavepoint()
+// decide ends the rows above a position, or the whole transaction for 0. Rows whose fate the server does not know stay
+// uncommitted.
+func (t *transaction) decide(fate trace.Fate, kept uint64) {
+	t.isIncomplete = t.isIncomplete && kept > 0
+	t.rows = slices.DeleteFunc(t.rows, func(row pendingRow) bool {
+		if kept > 0 && row.position <= kept {
+			return false
+		}
+		if fate == trace.Committed || fate == trace.RolledBack {
+			row.Fate = fate
+		}
+		return true
+	})
+}
+
+// abandon follows the end or the reset of the session. The receiver may be nil.
+func (t *transaction) abandon() {
+	if t != nil {
+		t.decide(trace.RolledBack, 0)
 	}
 }
 
-// idle follows the message that no transaction is open. The receiver may be nil.
+// idle follows the status that no transaction is open. The server reports no commit of a transaction that has changed
+// no value, and any other rows now belong to a prepared transaction. The receiver may be nil.
 func (t *transaction) idle() {
-	switch {
-	case t == nil:
-	case t.isAborted:
-		t.end(trace.RolledBack)
-	default:
-		t.end(trace.Committed)
-	}
-}
-
-// rollBackToSavepoint rolls back the rows after the latest savepoint, or all rows if there is none.
-func (t *transaction) rollBackToSavepoint() {
-	kept := 0
-	if n := len(t.savepoints); n > 0 {
-		kept = t.savepoints[n-1].rows
-	}
-	setFate(t.rows[kept:], trace.RolledBack)
-	t.rows = slices.Delete(t.rows, kept, len(t.rows))
-}
-
-// rollBack rolls back those of the transaction's rows that a failed statement has changed.
-func (t *transaction) rollBack(failed []*Row) {
-	if first := slices.IndexFunc(t.rows, func(row *Row) bool { return slices.Contains(failed, row) }); first >= 0 {
-		setFate(t.rows[first:], trace.RolledBack)
-		t.rows = t.rows[:first]
-	}
-}
-
-func (t *transaction) end(fate trace.Fate) {
-	setFate(t.rows, fate)
-	*t = transaction{forClient: t.forClient}
-}
-
-func setFate(rows []*Row, fate trace.Fate) {
-	for _, row := range rows {
-		row.Fate = fate
+	if t != nil && !slices.ContainsFunc(t.rows, func(row pendingRow) bool { return row.position > 0 }) {
+		t.decide(trace.Committed, 0)
 	}
 }

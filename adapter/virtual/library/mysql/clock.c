@@ -34,7 +34,11 @@ __attribute__((constructor)) static void attach(void) {
 	latest_steady = kernel_time(CLOCK_MONOTONIC) + (int64_t)YEAR * NANOS;
 }
 
-static int64_t time_of_day(void) { return self ? shared->now * 1000 : kernel_time(CLOCK_REALTIME) - background_lag; }
+static int64_t time_of_day(void) {
+	if (!self) return kernel_time(CLOCK_REALTIME) - background_lag;
+	follow_transaction(0);
+	return shared->now * 1000;
+}
 
 int clock_gettime(clockid_t clock, struct timespec *t) {
 	if (clock != CLOCK_REALTIME && clock != CLOCK_REALTIME_COARSE) return read_kernel_clock(clock, t);

@@ -6,6 +6,8 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -81,8 +83,7 @@ static void begin_session(int fd, const uint8_t *packet, size_t size) {
 
 int wants_reports(void) { return self && reports.count < MAX_REPORTS; }
 
-void add_report(const char *text, size_t size) {
-	if (size > MAX_REPORT_SIZE) size = 0;
+static void add_packet(const char *text, size_t size) {
 	size_t marker_size = sizeof report_marker - 1;
 	uint32_t header = marker_size + size;
 	reports.bytes = realloc(reports.bytes, reports.size + HEADER + header);
@@ -92,7 +93,20 @@ void add_report(const char *text, size_t size) {
 	memcpy(packet + HEADER, report_marker, marker_size);
 	memcpy(packet + HEADER + marker_size, text, size);
 	reports.size += HEADER + header;
+}
+
+void add_report(const char *text, size_t size) {
+	add_packet(text, size > MAX_REPORT_SIZE ? 0 : size);
 	reports.count++;
+}
+
+void add_note(const char *format, ...) {
+	char text[128];
+	va_list arguments;
+	va_start(arguments, format);
+	int size = vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	add_packet(text, size);
 }
 
 static ssize_t kernel_send(int fd, const void *bytes, size_t size, int flags) {
@@ -131,7 +145,11 @@ ssize_t send(int fd, const void *bytes, size_t size, int flags) {
 	if (shared && !has_greeted && size > HEADER && packet[HEADER] == GREETING) begin_session(fd, packet, size);
 	has_greeted = 1;
 	if (!is_own_socket(fd)) return kernel_send(fd, bytes, size, flags);
-	if (reports.size > 0 && outgoing.seen == 0 && !outgoing.is_continued) send_reports(fd);
+	if (outgoing.seen == 0 && !outgoing.is_continued) {
+		follow_transaction(1);
+		if (size > HEADER) correct_result(packet + HEADER, size - HEADER);
+		send_reports(fd);
+	}
 	if (reports.size > 0 && size > rest_of_packet()) size = rest_of_packet();
 	ssize_t sent = kernel_send(fd, bytes, size, flags);
 	if (sent > 0) note_sent(packet, sent);

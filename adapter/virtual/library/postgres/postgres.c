@@ -3,6 +3,7 @@
 // holdfast resumes it, so that one session runs at a time. Process IDs and random numbers repeat in every run.
 #define _GNU_SOURCE
 #include "../database/shared.h"
+#include "transaction.h"
 #include <dlfcn.h>
 #include <errno.h>
 #include <linux/futex.h>
@@ -150,6 +151,7 @@ pid_t fork(void) {
 	if (pid == 0) {
 		self = s;
 		draws = 0;
+		if (s) follow_transactions();
 	}
 	if (!s) return pid;
 	if (pid < 0) {
