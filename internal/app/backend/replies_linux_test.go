@@ -191,16 +191,20 @@ func TestRepliesOfMySQL(t *testing.T) {
 	}
 }
 
-func postgresReplies(t *testing.T, url string, dial dialFunc, statements []string) (replies []string) {
+func postgresConfig(t *testing.T, url string, dial dialFunc) *pgconn.Config {
 	config, err := pgconn.ParseConfig(url + "?sslmode=disable")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var r recorder
 	config.LookupFunc = func(_ context.Context, host string) ([]string, error) { return []string{host}, nil }
-	config.DialFunc = r.through(dial)
+	config.DialFunc = dial
+	return config
+}
+
+func postgresReplies(t *testing.T, url string, dial dialFunc, statements []string) (replies []string) {
+	var r recorder
 	ctx := context.Background()
-	conn, err := pgconn.ConnectConfig(ctx, config)
+	conn, err := pgconn.ConnectConfig(ctx, postgresConfig(t, url, r.through(dial)))
 	if err != nil {
 		t.Fatal(err)
 	}

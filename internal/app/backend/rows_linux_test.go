@@ -101,11 +101,7 @@ func describeRows(e *trace.Event) string {
 
 // runStatements returns the requests of a worker that sends statements and fails at a notice about a row.
 func runStatements(t *testing.T, n *Network, faults []plan.Fault, statements ...string) (*trace.Trace, []trace.Event) {
-	config, err := pgconn.ParseConfig(anyLogin + "?sslmode=disable")
-	if err != nil {
-		t.Fatal(err)
-	}
-	config.LookupFunc = func(_ context.Context, host string) ([]string, error) { return []string{host}, nil }
+	config := postgresConfig(t, anyLogin, nil)
 	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
 		if notice.Code == wire.RowNoticeCode {
 			t.Errorf("the client got the notice %q", notice.Message)

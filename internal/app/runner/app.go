@@ -54,6 +54,8 @@ type App struct {
 	Stubs wiremock.Stubs
 	// Migrated is the virtual time that the database's migration has taken. Every run begins after it.
 	Migrated time.Duration
+	// Zones are the offsets from UTC that the environments of the programs name.
+	Zones []time.Duration
 	// Remarks are added to every trace. They name what the preparation of the test has left out.
 	Remarks []string
 	// Dir, if not empty, is emptied before each run.

@@ -19,6 +19,7 @@ type rawEvent struct {
 	database int
 	// mayHaveEffect and omitsRows collect what the replies of a pipeline show about changed data.
 	mayHaveEffect, omitsRows bool
+	times                    sentTimes
 }
 
 // observation is an event that has not been recorded yet.
@@ -66,6 +67,7 @@ func (r *run) appendEvent(o observation) (index int) {
 	r.Events, r.rawEvents = append(r.Events, o.Event), append(r.rawEvents, o.raw)
 	index = len(r.Events) - 1
 	r.decoder.decodeEvent(&r.Events[index], &r.rawEvents[index])
+	r.resolveMoments(&r.Events[index], &r.rawEvents[index].times)
 	r.fastForward.observe(index)
 	if len(r.Events) >= trace.MaxEvents || r.loopsUntilLimit(&r.Events[index]) {
 		r.abortAtLimit()

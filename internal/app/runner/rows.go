@@ -109,7 +109,7 @@ func (t *tap) recordChanges(answers []answer) {
 		t.client.run.update(a.event, func(e *trace.Event, raw *rawEvent) {
 			raw.addChanges(e, a)
 			if t.rows != nil {
-				t.rows.record(t.client, e, a)
+				t.rows.record(t.client, e, &raw.times, a)
 			}
 		})
 	}
@@ -140,11 +140,12 @@ func appendNew[T comparable](set []T, element T) []T {
 }
 
 // record adds the rows of a reply to its event. The caller holds the run's mutex.
-func (r *rowReader) record(c *Client, e *trace.Event, a answer) {
+func (r *rowReader) record(c *Client, e *trace.Event, sent *sentTimes, a answer) {
 	r.latest = a.event
 	for _, row := range a.Rows[:min(len(a.Rows), trace.MaxRows-len(e.Rows))] {
 		r.pending = append(r.pending, recordedRow{row, a.event, len(e.Rows)})
 		e.Rows = append(e.Rows, c.decodeRow(row))
+		c.run.localTimes.resolveRow(&e.Rows[len(e.Rows)-1], row, sent)
 	}
 }
 

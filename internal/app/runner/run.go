@@ -102,6 +102,8 @@ type run struct {
 	comparesClock bool
 	// rowTaps are the connections whose server reports rows.
 	rowTaps []*tap
+	// localTimes has what is known about the zones of the times in SQL.
+	localTimes localTimes
 	// stamped are the columns into which the setup has stored the clock of a database.
 	stamped []trace.ColumnName
 	// down is the address of the server that is in an outage, or nil.

@@ -148,7 +148,7 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	o := c.request(t.kind, request.Op, request.Text, c.locate(locations[len(locations)-1]))
 	o.Shown, o.Server, o.Clock = c.show(request.Shown), t.address, request.Clock
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
-	o.Moments = request.Moments
+	o.Moments, o.raw.times.isLocal = request.Moments, request.IsLocal
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
 	if request.ComparesClock {
 		c.run.noteClockComparison(t.kind)

@@ -140,7 +140,7 @@ func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err erro
 	worker := newGroup(o, hooks)
 	a = &runner.App{Worker: worker, Dir: filepath.Join(dir, "data"), Redact: cached(o.Redactor())}
 	b.programs = []program{worker}
-	a.SourceLine = worker.sourceLine
+	a.SourceLine, a.Zones = worker.sourceLine, worker.zones()
 	a.Port, a.Programs = userPort(), slices.Sorted(maps.Keys(worker.programs))
 	for _, text := range o.Requests {
 		a.Requests = append(a.Requests, NewRequest("the request", text, hooks))

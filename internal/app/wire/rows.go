@@ -40,6 +40,8 @@ type Row struct {
 	Columns []Column
 	// Fate changes when the decoder sees the end of the row's transaction.
 	Fate trace.Fate
+	// Zone is the offset from UTC of the session that has changed the row.
+	Zone time.Duration
 }
 
 // Column is a column of a changed row.
@@ -55,6 +57,8 @@ type Value struct {
 	// Time and Shown are as in [trace.Value].
 	Time  int64
 	Shown string
+	// IsTimestamp is false for a Unix time. IsLocal is true for a timestamp without a zone, which is read as UTC.
+	IsTimestamp, IsLocal bool
 }
 
 // rowReport is the content of such a message.
@@ -68,8 +72,8 @@ type rowReport struct {
 	Incomplete bool
 	// Permanent is true if no rollback undoes the change, as in a table of MyISAM.
 	Permanent bool
-	// Zone is the offset of the session's time zone in seconds, if the report has one.
-	Zone *int
+	// Zone is the offset of the session's time zone in seconds. The report of a cascade has none.
+	Zone int
 
 	// A report with one of the remaining fields is a note of the server's library, and has no row.
 
@@ -91,6 +95,7 @@ func parseRowReport(text []byte) (report rowReport) {
 
 func (r rowReport) row() *Row {
 	row := &Row{Schema: r.Schema, Table: strings.ToUpper(r.Table), Change: trace.Change(strings.ToLower(r.Change))}
+	row.Zone = time.Duration(r.Zone) * time.Second
 	row.Shown.data(strings.TrimPrefix(r.Schema+"."+r.Table, "."))
 	if row.Change == trace.Truncated {
 		return row
@@ -213,8 +218,9 @@ func parseValue(column string, encoded []byte) Value {
 		return Value{}
 	}
 	_ = json.Unmarshal(encoded, &text) // anything but a string stays as it is
-	if t, isTime := parseTimestamp(text); isTime {
-		return Value{Text: "=" + t.UTC().Format(time.RFC3339Nano), Time: max(t.UnixMilli(), 1)}
+	if t, isLocal, ok := parseTimestamp(text); ok {
+		text = "=" + t.UTC().Format(time.RFC3339Nano)
+		return Value{Text: text, Time: max(t.UnixMilli(), 1), IsTimestamp: true, IsLocal: isLocal}
 	}
 	v := Value{Text: "=" + text, Time: unixTimeNearEpoch(text)}
 	isHarmless := encoded[0] != '"' && (text == "true" || text == "false" || smallNumber.MatchString(text))
@@ -224,22 +230,22 @@ func parseValue(column string, encoded []byte) Value {
 	return v
 }
 
-// parseTimestamp reads a timestamp in the form of RFC 3339. One without a zone is taken to be in UTC.
-func parseTimestamp(text string) (_ time.Time, ok bool) {
+// parseTimestamp reads a timestamp in the form of RFC 3339. One without a zone is local, and is read as UTC.
+func parseTimestamp(text string) (_ time.Time, isLocal, ok bool) {
 	const withoutZone, lastYear = "2006-01-02T15:04:05", 9999
 	switch {
 	case text == "infinity":
-		return time.Date(lastYear, time.December, 31, 0, 0, 0, 0, time.UTC), true
+		return time.Date(lastYear, time.December, 31, 0, 0, 0, 0, time.UTC), false, true
 	case text == "-infinity":
-		return time.Time{}, true
+		return time.Time{}, false, true
 	case len(text) < len(withoutZone) || text[len(time.DateOnly)] != 'T':
-		return time.Time{}, false
+		return time.Time{}, false, false
 	}
-	t, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		t, err = time.Parse(withoutZone, text)
+	if t, err := time.Parse(time.RFC3339, text); err == nil {
+		return t, false, true
 	}
-	return t, err == nil
+	t, err := time.Parse(withoutZone, text)
+	return t, true, err == nil
 }
 
 // unixTimeNearEpoch returns the milliseconds of a number that is a Unix time within a year of [trace.Epoch], or 0.

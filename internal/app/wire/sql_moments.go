@@ -45,7 +45,7 @@ func (d dialect) timedText(text string) *timedText {
 		if readsClock(t, text) {
 			x.clocks = append(x.clocks, len(x.tokens))
 		}
-		hasTime = hasTime || parseTime(valueOf(t, nil)) != 0
+		hasTime = hasTime || isTime(valueOf(t, nil))
 		x.tokens = append(x.tokens, t)
 	}
 	if !hasTime && x.parameters == 0 && x.clocks == nil {
@@ -79,7 +79,8 @@ func (r *Request) addMoments(q *query, parameters func() []string) {
 		x.values = parameters()
 	}
 	for i, t := range x.tokens {
-		m := trace.Moment{Time: parseTime(valueOf(t, x.values))}
+		unixMilli, isLocal := parseTime(valueOf(t, x.values))
+		m := trace.Moment{Time: unixMilli}
 		if m.Time == 0 && !slices.Contains(x.clocks, i) {
 			continue
 		}
@@ -87,7 +88,7 @@ func (r *Request) addMoments(q *query, parameters func() []string) {
 		x.unit = cmp.Or(unitOfUnixTime(number), time.Second)
 		m.Offset, m.IsCutoff = x.useOf(i)
 		if len(r.Moments) < maxMoments && !slices.Contains(r.Moments, m) {
-			r.Moments = append(r.Moments, m)
+			r.Moments, r.IsLocal = append(r.Moments, m), append(r.IsLocal, isLocal)
 		}
 	}
 }

@@ -21,26 +21,31 @@ const maxDistance = 100 * 24 * time.Hour
 func isNearEpoch(t time.Time) bool { return t.Sub(trace.Epoch).Abs() <= maxDistance }
 
 var dateLayouts = []string{
-	"2006-01-02 15:04:05", "2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05Z07:00:00",
+	time.DateTime, "2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05Z07:00:00",
 	"2006-01-02 15:04:05 Z07:00",
 }
 
 // parseTime returns the Unix time in milliseconds of a date with a time of day, or of a Unix time in any unit. It
-// returns 0 for any other value.
-func parseTime(value string) int64 {
+// returns 0 for any other value. A time without a zone is local, and is read as UTC.
+func parseTime(value string) (unixMilli int64, isLocal bool) {
 	const shortest, longest = len("1767225600"), len("2006-01-02 15:04:05.000000000+00:00:00")
 	if len(value) < shortest || len(value) > longest || !isDigit(value[0]) {
-		return 0
+		return 0, false
 	}
 	if n, err := strconv.ParseFloat(value, 64); err == nil {
-		return int64(math.Round(n * float64(unitOfUnixTime(n)) / float64(time.Millisecond)))
+		return int64(math.Round(n * float64(unitOfUnixTime(n)) / float64(time.Millisecond))), false
 	}
 	for _, layout := range dateLayouts {
 		if t, err := time.Parse(layout, strings.Replace(value, "T", " ", 1)); err == nil && isNearEpoch(t) {
-			return t.UnixMilli()
+			return t.UnixMilli(), layout == time.DateTime
 		}
 	}
-	return 0
+	return 0, false
+}
+
+func isTime(value string) bool {
+	unixMilli, _ := parseTime(value)
+	return unixMilli != 0
 }
 
 // unitOfUnixTime returns the unit in which a number is a Unix time near [trace.Epoch], or 0.
@@ -153,8 +158,8 @@ func binaryParameter(b []byte) string {
 	if float := math.Float64frombits(uint64(n)); float > 1e-6 && float < 1e19 {
 		return strconv.FormatFloat(float, 'f', -1, 64)
 	}
-	if isNearEpoch(time.UnixMicro(n + microsecondsTo2000)) {
-		n += microsecondsTo2000
+	if t := time.UnixMicro(n + microsecondsTo2000); isNearEpoch(t) { // only its type tells whether it has a zone
+		return t.UTC().Format(time.DateTime + ".000000")
 	}
 	return strconv.FormatInt(n, 10)
 }

@@ -39,8 +39,9 @@ type Request struct {
 	Clock         trace.ClockUse
 	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
-	// Moments are the times that its statements name.
+	// Moments are the times that its statements name. IsLocal is true for each that has no zone, and is read as UTC.
 	Moments []trace.Moment
+	IsLocal []bool
 	// Parts has each command or statement, up to one more than [MaxParts].
 	Parts []Part
 	// Commands are the commands of a Redis request, and Database is the database that is selected for them.
