@@ -205,6 +205,7 @@ func TestManagedMySQL(t *testing.T) {
 			t.Run("each run starts from the template", func(t *testing.T) { testMySQLReset(t, n) })
 			t.Run("runs repeat", func(t *testing.T) { testMySQLRepeats(t, n) })
 			t.Run("rows", func(t *testing.T) { testMySQLRows(t, n) })
+			t.Run("double quotes", func(t *testing.T) { testMySQLQuotes(t, n) })
 			t.Run("obstacles", func(t *testing.T) { testMySQLObstacles(t, n, server) })
 			if server == "MariaDB" {
 				t.Run("no wait for a latch seems too long", func(t *testing.T) { testLatchWatchdog(t, n) })
@@ -344,6 +345,29 @@ func testMySQLRows(t *testing.T, n *Network) {
 		}
 		return requests
 	})
+}
+
+func testMySQLQuotes(t *testing.T, n *Network) {
+	const query = `SELECT "n" FROM seats`
+	_, requests := runWorker(t, n, nil, 3, func(_ context.Context, env runner.Env) error {
+		config := mysqlConfig("tcp", "db.internal:3306", "shop")
+		config.DialFunc = env.Dial
+		first, closeFirst := mysqlSession(t, config)
+		defer closeFirst()
+		first("SET GLOBAL sql_mode = 'ANSI'")
+		second, closeSecond := mysqlSession(t, config)
+		defer closeSecond()
+		first(query)
+		second(query)
+		second("SET sql_mode = ''")
+		second(query)
+		return nil
+	})
+	for i, want := range []string{"SELECT '?' FROM seats", query, "SELECT '?' FROM seats"} {
+		if got := requests[i].Shown; got != want {
+			t.Errorf("request %d: got %q, want %q", i+1, got, want)
+		}
+	}
 }
 
 func testMySQLObstacles(t *testing.T, n *Network, server string) {

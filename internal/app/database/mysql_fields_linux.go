@@ -14,6 +14,7 @@ const (
 	rowCountField
 	rollbackCountField
 	undoRecordsField
+	sqlModeField
 )
 
 // locateFields gives each field of holdfast's own session some known values, by which the library finds it.
@@ -26,6 +27,8 @@ func (m *mysql) locateFields(ctx context.Context) error {
 		locate(hasInsertIDField, "LAST_INSERT_ID(1)"),
 		locate(hasInsertIDField, 0),
 		locate(insertIDField, 1),
+		"SET @mode = @@sql_mode, sql_mode = 13", locate(sqlModeField, 13),
+		"SET sql_mode = 7", locate(sqlModeField, 7), "SET sql_mode = @mode",
 		"CREATE TEMPORARY TABLE " + probe + " (n int) ENGINE = InnoDB",
 		// No count of statements may equal the engine's count of rollbacks.
 		"BEGIN", "ROLLBACK", "BEGIN", insert(1), "ROLLBACK",

@@ -30,6 +30,8 @@ const (
 // The flags of the server's status.
 const mysqlInTransaction, mysqlMoreResults, mysqlCursorExists, mysqlNoBackslashEscapes = 0x0001, 0x0008, 0x0040, 0x0200
 
+const mariaDBANSIQuotes = 0x8000
+
 // mysqlState is what the next packet of a reply is.
 type mysqlState int
 
@@ -75,6 +77,8 @@ type mysql struct {
 	pending    []*mysqlCommand
 	// correction applies to the server's next packet.
 	correction mysqlCorrection
+	// reportedANSIQuotes is from holdfast's own server, because the status of MySQL lacks that mode.
+	reportedANSIQuotes bool
 }
 
 func newMySQL() *mysql {
@@ -116,7 +120,9 @@ func (d *mysql) greet(payload []byte) {
 // introduce keeps the capabilities that the client has too.
 func (d *mysql) introduce(f mysqlFields) {
 	own := f.fixed(4)
-	f.bytes(24)
+	f.bytes(4)
+	d.charset = mysqlCollations[f.fixed(1)]
+	f.bytes(19)
 	d.capabilities &= own | f.fixed(4)<<32
 	d.introduced = true
 	d.pending = append(d.pending, &mysqlCommand{state: mysqlLogin, result: &result{query: &query{}}})
@@ -137,6 +143,10 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 		return
 	case mysqlChangeUser:
 		c.state = mysqlLogin
+		f.terminated() // the user
+		f.bytes(f.fixed(1))
+		f.terminated() // the database
+		d.charset = mysqlCollations[f.fixed(2)]
 		d.reported.abandon()
 	case mysqlResetConnection:
 		d.reported.abandon()
@@ -186,6 +196,7 @@ func (d *mysql) Replies(b []byte) (replies []Reply) {
 		case len(d.pending) > 0 && len(payload) > 0 && d.receive(d.pending[0], payload):
 			replies = d.pending[0].result.appendReply(replies)
 			d.pending = d.pending[1:]
+			d.isUnsettled = d.isUnsettled && len(d.pending) > 0
 		}
 	}
 }
@@ -347,5 +358,6 @@ func (d *mysql) readStatus(f mysqlFields, isEOF bool) mysqlStatus {
 		d.reported.idle()
 	}
 	d.backslashes = !status.has(mysqlNoBackslashEscapes)
+	d.ansiQuotes = d.reportedANSIQuotes || status.has(mariaDBANSIQuotes)
 	return status
 }

@@ -139,6 +139,10 @@ func (f *managedMySQLFramer) Reply(b []byte, out *Output) (rest []byte, err erro
 		f.state.Withheld = true
 		return rest, err
 	}
+	if isMySQLReport(packet[mysqlHeader:]) {
+		out.ToClient = append(out.ToClient, packet...)
+		return rest, nil
+	}
 	return rest, f.continueLogin(packet[3], packet[mysqlHeader:], out)
 }
 

@@ -2,7 +2,6 @@ package wire
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -31,11 +30,16 @@ func (d *mysql) takeReport(payload []byte) bool {
 		executing = d.pending[0].result
 	}
 	report := parseRowReport(payload[len(MySQLRowMarker):])
-	if report.mysqlCorrection == (mysqlCorrection{}) {
+	switch {
+	case report.ANSIQuotes != nil:
+		d.reportedANSIQuotes = *report.ANSIQuotes
+	case report.InsertID != nil:
+		d.correction.InsertID = report.InsertID
+	case report.Surplus > 0:
+		d.correction.Surplus = report.Surplus
+	default:
 		d.reported.add(executing, report)
 	}
-	d.correction.InsertID = cmp.Or(report.InsertID, d.correction.InsertID)
-	d.correction.Surplus += report.Surplus
 	return true
 }
 

@@ -189,6 +189,7 @@ func (d *postgres) Replies(b []byte) (replies []Reply) {
 			replies = res.appendReply(replies)
 		}
 		d.results = nil
+		d.isUnsettled = d.isUnsettled && len(d.pending) > 0
 	}
 }
 
@@ -196,6 +197,10 @@ func (d *postgres) Replies(b []byte) (replies []Reply) {
 func (d *postgres) receive(kind byte, body []byte) (complete bool) {
 	if kind == 'S' {
 		d.backslashes = postgresBackslashes(body, d.backslashes)
+		if name, rest := cString(body); name == "client_encoding" {
+			encoding, _ := cString(rest)
+			d.charset = charsetNames[encoding]
+		}
 		return false
 	}
 	d.skip()

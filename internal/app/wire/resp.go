@@ -136,7 +136,7 @@ func inlineWords(line string) (words []string) {
 		}
 		word := line[:end]
 		if line[0] == '"' || line[0] == '\'' {
-			end = quotedLength(line, true)
+			end = dialect{}.quotedLength(line, true)
 			word = unquote(line[:end])
 		}
 		words, line = append(words, word), line[end:]

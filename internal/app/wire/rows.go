@@ -82,6 +82,8 @@ type rowReport struct {
 	Position *uint64
 	Fate     trace.Fate
 	Kept     uint64
+	// ANSIQuotes is true if that has become part of the sql_mode of the session.
+	ANSIQuotes *bool
 	mysqlCorrection
 }
 

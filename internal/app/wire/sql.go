@@ -29,6 +29,8 @@ type query struct {
 	recorded bool
 	// secret is true if it names something like a password. Then even small numbers are hidden.
 	secret bool
+	// changesQuoting is true if it may change the rules for the quotes of later statements.
+	changesQuoting bool
 	// comparesClock and clock are as in [Request].
 	comparesClock bool
 	clock         trace.ClockUse
@@ -45,6 +47,8 @@ type session struct {
 	began bool
 	// inTransaction is what the server has last said about that.
 	inTransaction bool
+	// isUnsettled is true from a query that may change the rules for quotes until the server has answered all requests.
+	isUnsettled bool
 	// reported is nil unless the server reports rows.
 	reported *transaction
 }
@@ -58,6 +62,7 @@ func (s *session) parse(text string) *query {
 	q := &query{recorded: !sqlHousekeeping.MatchString(printable(text)), comparesClock: s.comparesClock(text)}
 	for t := range s.tokens(text) {
 		q.secret = q.secret || t.isName() && secret.IsName(t.key)
+		q.changesQuoting = q.changesQuoting || mayChangeQuoting(t)
 	}
 	if s.reported == nil { // a server that reports rows has a virtual clock
 		q.clock = s.clockUse(text)
@@ -65,12 +70,16 @@ func (s *session) parse(text string) *query {
 	}
 	var plain Phrase
 	var current statement
+	certain := s.certainLength(text, s.isUnsettled || q.changesQuoting)
 	for t := range s.tokens(text) {
 		if t.spaced {
 			plain.own(" ")
 		}
 		plain.own(t.text[:min(len(t.text), maxText)])
-		q.show(t)
+		if t.offset < certain {
+			q.show(t)
+		}
+		s.followCharset(&current, t)
 		if t.is(";") && !current.compound {
 			s.judge(q, &current)
 			current = statement{}
@@ -79,6 +88,9 @@ func (s *session) parse(text string) *query {
 		}
 	}
 	s.judge(q, &current)
+	if certain < len(text) {
+		q.shown.own(" '" + hiddenValue + "'" + ellipsis)
+	}
 	q.text = plain.Render(nil)
 	q.timed = s.timedText(text)
 	q.verbs = sqlVerb(q.text)
@@ -180,6 +192,7 @@ func (r *Request) addParameters(values []byte) {
 // execute adds a query to a request, and returns what collects its reply.
 func (s *session) execute(r *Request, q *query) *result {
 	res := &result{session: s, query: q, secret: q.secret}
+	s.isUnsettled = s.isUnsettled || q.changesQuoting
 	if !q.recorded {
 		return res
 	}

@@ -5,13 +5,6 @@ import (
 	"strings"
 )
 
-// dialect has the rules by which a server reads SQL.
-type dialect struct {
-	mysql bool
-	// backslashes is true if a backslash escapes the next character of an ordinary string.
-	backslashes bool
-}
-
 type tokenKind int
 
 const (
@@ -104,12 +97,12 @@ func (d dialect) commentLength(s string) int {
 // scan returns the kind and the length of the token at the start of s.
 func (d dialect) scan(s string) (tokenKind, int) {
 	switch c := s[0]; {
-	case c == '\'', c == '"' && d.mysql:
-		return literal, quotedLength(s, d.backslashes)
+	case c == '\'', c == '"' && d.mysql && !d.ansiQuotes:
+		return literal, d.quotedLength(s, d.backslashes)
 	case c == '"', c == '`' && d.mysql:
-		return quotedName, quotedLength(s, false)
+		return quotedName, d.quotedLength(s, false)
 	case !d.mysql && (strings.HasPrefix(s, "E'") || strings.HasPrefix(s, "e'")):
-		return literal, 1 + quotedLength(s[1:], true)
+		return literal, 1 + d.quotedLength(s[1:], true)
 	case c == '$' && !d.mysql:
 		return scanDollar(s)
 	case c == '?':
@@ -117,9 +110,19 @@ func (d dialect) scan(s string) (tokenKind, int) {
 	case isDigit(c):
 		return number, lengthWhile(s, func(c byte) bool { return isLetter(c) || isDigit(c) || c == '.' })
 	case isLetter(c):
-		return word, lengthWhile(s, func(c byte) bool { return isLetter(c) || isDigit(c) || c == '$' })
+		return word, d.wordLength(s)
 	}
 	return symbol, 1
+}
+
+func (d dialect) wordLength(s string) (n int) {
+	for n < len(s) && (isLetter(s[n]) || isDigit(s[n]) || s[n] == '$') {
+		if d.charset.isPair(s[n:]) {
+			n++
+		}
+		n++
+	}
+	return n
 }
 
 // scanDollar scans a parameter such as $1, or a string such as $tag$text$tag$.
@@ -140,10 +143,10 @@ func scanDollar(s string) (tokenKind, int) {
 }
 
 // quotedLength returns the length of the quoted text at the start of s. A doubled quote is part of it.
-func quotedLength(s string, backslashes bool) int {
+func (d dialect) quotedLength(s string, backslashes bool) int {
 	for i := 1; i < len(s); i++ {
 		switch {
-		case s[i] == '\\' && backslashes, s[i] == s[0] && i+1 < len(s) && s[i+1] == s[0]:
+		case d.charset.isPair(s[i:]), s[i] == '\\' && backslashes, s[i] == s[0] && i+1 < len(s) && s[i+1] == s[0]:
 			i++
 		case s[i] == s[0]:
 			return i + 1

@@ -140,12 +140,24 @@ static void note_sent(const uint8_t *bytes, size_t size) {
 	}
 }
 
+// note_quoting reports whether the session takes a text in double quotes for a name, whenever that has changed.
+static void note_quoting(void) {
+	enum { ANSI_QUOTES = 4 };
+	static PER_THREAD int reported;
+	char *session = current_session();
+	int mode = session ? *(uint64_t *)field_of(session, SQL_MODE) & ANSI_QUOTES : reported;
+	if (mode != reported) add_note("{\"ansiQuotes\": %s}", mode ? "true" : "false");
+	reported = mode;
+}
+
 ssize_t send(int fd, const void *bytes, size_t size, int flags) {
 	const uint8_t *packet = bytes;
-	if (shared && !has_greeted && size > HEADER && packet[HEADER] == GREETING) begin_session(fd, packet, size);
+	int is_first = !has_greeted;
+	if (shared && is_first && size > HEADER && packet[HEADER] == GREETING) begin_session(fd, packet, size);
 	has_greeted = 1;
 	if (!is_own_socket(fd)) return kernel_send(fd, bytes, size, flags);
-	if (outgoing.seen == 0 && !outgoing.is_continued) {
+	if (!is_first && outgoing.seen == 0 && !outgoing.is_continued) {
+		note_quoting();
 		follow_transaction(1);
 		if (size > HEADER) correct_result(packet + HEADER, size - HEADER);
 		send_reports(fd);
