@@ -21,6 +21,9 @@ import (
 // keyHeaders are the headers by which providers recognize a request that they have executed before.
 var keyHeaders = []string{"Idempotency-Key", "X-Idempotency-Key", "PayPal-Request-Id"}
 
+// replayHeader marks a stored answer.
+const replayHeader = "Idempotent-Replayed"
+
 // maxKeyLength applies to a key in one of those headers.
 const maxKeyLength = 255
 
@@ -100,6 +103,8 @@ func (p *Provider) answerByKey(call *Call, key idempotencyKey) (a answer, ok boo
 		a = keyError(http.StatusBadRequest, "key reused")
 	default:
 		a = answer{Response: earlier.answer.Response, delay: earlier.answer.delay, note: "stored"}
+		a.Header = a.Header.Clone()
+		a.Header.Set(replayHeader, "true")
 		a.IsDefault = earlier.answer.IsDefault
 	}
 	a.leaveUntested("whether %s honors idempotency keys: holdfast assumes that it does, "+

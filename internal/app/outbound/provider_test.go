@@ -60,6 +60,22 @@ func withClient(t *testing.T, test func(*testing.T, *client)) {
 
 func keyed(path, body string) string { return post(path, body, "Idempotency-Key: k") }
 
+func TestOnlyAStoredAnswerIsMarkedAsReplayed(t *testing.T) {
+	withClient(t, func(t *testing.T, c *client) {
+		for i, request := range []string{keyed("/a", "7"), keyed("/a", "7"), post("/a", "7")} {
+			conn := c.provider.Dial(web, c)
+			conn.Request([]byte(request))
+			_, _ = conn.Write([]byte(request))
+			reply := make([]byte, 4096)
+			n, err := conn.Read(reply)
+			conn.Close()
+			if isMarked := strings.Contains(string(reply[:n]), "\r\nIdempotent-Replayed: true\r\n"); isMarked != (i == 1) {
+				t.Errorf("call %d got %q, %v", i+1, reply[:n], err)
+			}
+		}
+	})
+}
+
 func TestSecondCall(t *testing.T) {
 	const stored, reused, order = "200 (stored)", "400 (key reused)", `{"order": 7}`
 	upload := func(boundary string) string {
