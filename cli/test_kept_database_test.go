@@ -3,11 +3,13 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -40,6 +42,45 @@ func TestKeptDatabase(t *testing.T) {
 	put(t, dir+"/sql/2.sql", "UPDATE counter SET n = 9;")
 	search(dir, nil, migrate).want(t, reports.ExitViolation, "drew 9", "because sql/2.sql has changed")
 	search(dir, []string{"HOLDFAST_DATABASE_CACHE=off"}, migrate).want(t, reports.ExitViolation).lacks(t, reused)
+}
+
+// readsIndirectly passes some files to psql, none of which it opens under its name with the C library.
+const readsIndirectly = `import ctypes, os, platform
+
+def load(*actions):
+    os.waitpid(os.posix_spawnp("psql", ["psql", "-qX"], os.environ, file_actions=actions), 0)
+
+def send(fd):
+    with os.popen("psql -qX", "w") as psql:
+        psql.write(os.read(fd, 999).decode())
+
+load((os.POSIX_SPAWN_OPEN, 0, "sql/1.sql", os.O_RDONLY, 0))
+load((os.POSIX_SPAWN_OPEN, 0, "sql/spawned", os.O_RDONLY, 0))
+openat = {"x86_64": 257, "aarch64": 56}[platform.machine()]
+send(ctypes.CDLL(None).syscall(openat, -100, b"sql/by-number", 0))
+os.symlink("sql/linked", "link")
+send(os.open("link", os.O_RDONLY))
+os.remove("link")
+send(os.open("/proc/self/cwd/sql/through-proc", os.O_RDONLY))
+os.system("curl -s http://data.test/seed | psql -qX")
+`
+
+func TestKeptDatabaseNoticesIndirectInputs(t *testing.T) {
+	needs.Programs(t, "python3", "curl")
+	dir, search := keptProject(t)
+	put(t, dir+"/program/migrate.py", readsIndirectly)
+	put(t, dir+"/mappings/seed.json", `{"request": {"url": "/seed"}, "response": {"bodyFileName": "seed"}}`)
+	inputs := []string{"sql/spawned", "sql/by-number", "sql/linked", "sql/through-proc", "__files/seed"}
+	for _, name := range inputs {
+		put(t, dir+"/"+name, "SELECT 1;")
+	}
+	flags := []string{"--migrate=python3 program/migrate.py", "--stubs=mappings"}
+	search(dir, nil, flags...).want(t, reports.ExitViolation, "drew 7").lacks(t, notKept)
+	search(dir, nil, flags...).want(t, reports.ExitViolation, reused)
+	for i, name := range inputs {
+		put(t, dir+"/"+name, "UPDATE counter SET n = n + 1;")
+		search(dir, nil, flags...).want(t, reports.ExitViolation, fmt.Sprint("drew ", 8+i), "has changed")
+	}
 }
 
 func TestKeptDatabaseNeedsItsInputs(t *testing.T) {

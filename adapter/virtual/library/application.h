@@ -140,6 +140,9 @@ void start_inputs(void), note_path(enum input kind, int dir, const char *path);
 void note_opened(int dir, const char *path, int flags), note_stream(const char *path, const char *mode);
 void note_pattern(const char *pattern), note_program(const char *path, char *const env[], int keeps_library);
 
+// note_call lists what a system call that a program makes by its number opens for reading.
+void note_call(long number, const long arguments[3]);
+
 // note_mapped_files lists the executable and its libraries, which the loader opens past this library.
 void note_mapped_files(void);
 

@@ -45,8 +45,49 @@ __attribute__((noinline)) static void append(enum input kind, int dir, const cha
 	KERNEL(SYS_close, list);
 }
 
+// append_target adds the file that a descriptor has open, unless that has no name or has a certain one.
+__attribute__((noinline)) static void append_target(enum input kind, int fd, const char *except) {
+	char path[PATH_MAX];
+	struct stat s;
+	if (KERNEL(SYS_fstat, fd, &s) < 0 || !S_ISREG(s.st_mode) || s.st_nlink == 0) return;
+	if (*descriptor_path(fd, path) == '/' && strcmp(path, except)) append(kind, AT_FDCWD, path);
+}
+
 void note_path(enum input kind, int dir, const char *path) {
-	if (*list_path && path && *path) append(kind, dir, path);
+	if (!*list_path || !path || !*path) return;
+	append(kind, dir, path);
+	if (kind != INPUT_READ) return;
+	// The path may lead through /proc, or through a link that the migration removes afterwards.
+	int fd = KERNEL(SYS_openat, dir, path, O_PATH | O_CLOEXEC);
+	if (fd < 0) return;
+	append_target(kind, fd, path);
+	KERNEL(SYS_close, fd);
+}
+
+void note_call(long number, const long a[3]) {
+	enum { OPEN_AT_2 = 437 };
+#ifdef SYS_open
+	if (number == SYS_open) note_opened(AT_FDCWD, (const char *)a[0], a[1]);
+#endif
+	if (number == SYS_openat) note_opened(a[0], (const char *)a[1], a[2]);
+	if (number == OPEN_AT_2 && a[2]) note_opened(a[0], (const char *)a[1], *(const uint64_t *)a[2]);
+	if (number == SYS_linkat) note_path(INPUT_READ, a[0], (const char *)a[1]);
+}
+
+// note_inherited adds the files that a new program can read without opening them. The C library opens those of
+// posix_spawn by itself, and possibly in another directory.
+static void note_inherited(void) {
+	char entries[2048] __attribute__((aligned(8)));
+	int dir = KERNEL(SYS_openat, AT_FDCWD, "/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	for (long size; (size = KERNEL(SYS_getdents64, dir, entries, sizeof entries)) > 0;) {
+		for (char *at = entries; at < entries + size; at += ((struct dirent *)at)->d_reclen) {
+			const char *name = ((struct dirent *)at)->d_name;
+			int fd = *name == '.' ? -1 : atoi(name);
+			long flags = KERNEL(SYS_fcntl, fd, F_GETFL);
+			if (flags >= 0 && (flags & O_ACCMODE) != O_WRONLY) append_target(INPUT_READ, fd, "");
+		}
+	}
+	KERNEL(SYS_close, dir);
 }
 
 void note_opened(int dir, const char *path, int flags) {
@@ -96,5 +137,6 @@ void start_inputs(void) {
 	if (!path || strlen(path) >= sizeof list_path) return;
 	strcpy(list_path, path);
 	note_path(INPUT_READ, AT_FDCWD, (const char *)getauxval(AT_EXECFN));
+	note_inherited();
 	note_mapped_files();
 }

@@ -142,6 +142,7 @@ long syscall(long number, ...) {
 	}
 	if (number == SYS_io_uring_setup && virtual()) return told(-ENOSYS); // it would wait past this library
 #ifndef SERVER
+	note_call(number, (long[3]){a, b, c});
 	if (number == SYS_statx) return told(stat_extended(a, (const char *)b, c, d, (struct statx *)e));
 #endif
 	if (number == SYS_close) return close(a);

@@ -88,6 +88,11 @@ WRAP(char *, __realpath_chk, (const char *path, char *to, size_t n), EXAMINES(AT
 WRAP(int, mkdirat, (int dir, const char *path, mode_t mode), WRITES(dir), dir, path, mode)
 WRAP(int, symlink, (const char *target, const char *path), WRITES(AT_FDCWD), target, path)
 WRAP(int, symlinkat, (const char *target, int dir, const char *path), WRITES(dir), target, dir, path)
+WRAP(int, link, (const char *from, const char *to), note_path(INPUT_READ, AT_FDCWD, from), from, to)
+WRAP(int, linkat, (int dir, const char *from, int to_dir, const char *to, int flags), note_path(INPUT_READ, dir, from),
+     dir, from, to_dir, to, flags)
+WRAP(int, posix_spawn_file_actions_addopen, (void *actions, int fd, const char *path, int flags, mode_t mode),
+     note_opened(AT_FDCWD, path, flags), actions, fd, path, flags, mode)
 #define CREAT(name) WRAP(int, name, (const char *path, mode_t mode), WRITES(AT_FDCWD), path, mode)
 #define FXSTATAT(name) \
 	WRAP(int, name, (int version, int dir, const char *path, void *s, int flags), EXAMINES(dir), \
@@ -102,6 +107,15 @@ WRAP(int, symlinkat, (const char *target, int dir, const char *path), WRITES(dir
 #define NFTW(name) \
 	WRAP(int, name, (const char *path, void *visit, int descriptors, int flags), \
 	     note_path(INPUT_UNKNOWN, AT_FDCWD, path), path, visit, descriptors, flags)
+#define FTW(name) \
+	WRAP(int, name, (const char *path, void *visit, int descriptors), note_path(INPUT_UNKNOWN, AT_FDCWD, path), \
+	     path, visit, descriptors)
+#define FTS_OPEN(name) \
+	WRAP(void *, name, (char *const *paths, int options, void *compare), note_path(INPUT_UNKNOWN, AT_FDCWD, *paths), \
+	     paths, options, compare)
+FTS_OPEN(fts_open)
+FTS_OPEN(fts64_open)
+VARIANTS(FTW, ftw)
 VARIANTS(CREAT, creat)
 VARIANTS(FXSTATAT, __fxstatat)
 VARIANTS(FORTIFIED_OPEN, open)

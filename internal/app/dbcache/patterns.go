@@ -104,8 +104,3 @@ func (g *globber) walkEntries(dir, element string, rest []string) error {
 	}
 	return nil
 }
-
-// Literal returns the pattern that matches only a path, and the files below it.
-func Literal(path string) string {
-	return strings.NewReplacer(`*`, `\*`, `?`, `\?`, `[`, `\[`, `\`, `\\`).Replace(path)
-}

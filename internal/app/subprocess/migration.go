@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/dbcache"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
 // migration runs the command of [Options.Migrate], or replaces it with the result of an earlier search.
@@ -50,7 +51,11 @@ func (o *Options) newMigration(s runner.Setting, serverFiles []string, notify fu
 		"a server's option":   fmt.Sprintf("%+v %q %q %t", s.Deployment, o.Real, o.DatabaseSettings, o.IsRelease),
 	}
 	if o.Stubs != "" {
-		m.Conditions["a stub"] = dbcache.HashFiles(dbcache.Literal(o.Stubs))
+		stubs, err := wiremock.Read(o.Stubs)
+		if err != nil {
+			return nil, err
+		}
+		m.Conditions["a stub"] = fmt.Sprintf("%x", stubs.Digest)
 	}
 	return m, nil
 }

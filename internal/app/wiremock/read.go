@@ -3,6 +3,7 @@ package wiremock
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -38,7 +39,7 @@ func Read(path string) (stubs Stubs, err error) {
 			return Stubs{}, err
 		}
 	}
-	bodies := findBodies(dir)
+	bodies, digest := findBodies(dir), sha256.New()
 	for _, file := range files {
 		data, err := infile.ReadBytes(os.OpenFile, file, maxFileSize)
 		if err != nil {
@@ -50,7 +51,12 @@ func Read(path string) (stubs Stubs, err error) {
 			return Stubs{}, fmt.Errorf("%s: %w; see docs/reference/stubs.md", file, err)
 		}
 		stubs.all = append(stubs.all, more...)
+		digest.Write(data)
+		for _, s := range more {
+			fmt.Fprintf(digest, "%q %t", s.Body, s.Unsupported == nil) // the body may be from a file
+		}
 	}
+	digest.Sum(stubs.Digest[:0])
 	slices.SortStableFunc(stubs.all, func(a, b *Stub) int { return cmp.Compare(a.priority, b.priority) })
 	return stubs, nil
 }

@@ -6,6 +6,7 @@ package wiremock
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"net/http"
 	"net/url"
@@ -106,6 +107,8 @@ type Stubs struct {
 	all []*Stub
 	// prefersLast is true if the last of several matching stubs answers, as in WireMock.
 	prefersLast bool
+	// Digest changes with the content of any file that the stubs have been read from.
+	Digest [sha256.Size]byte
 }
 
 // Find returns the stub that answers a request, and the stub that WireMock would choose. Both are nil if none matches.
