@@ -23,6 +23,7 @@ mappings:
     scenarioName: s
     requiredScenarioState: Started
     newScenarioState: up
+  - {request: {url: /tags}, response: {body: "{{request.url}}"}}
 `
 
 // client makes each call on a connection of its own.
@@ -88,6 +89,7 @@ func TestSecondCall(t *testing.T) {
 		effects               int
 		untested              string
 	}{
+		"tags that stay":    {post("/tags", ""), post("/tags", ""), "200", 2, "response-template"},
 		"the same key":      {keyed("/a", "7"), keyed("/a", "7"), stored, 1, "honors"},
 		"another body":      {keyed("/a", "7"), keyed("/a", "8"), reused, 1, "honors"},
 		"another path":      {keyed("/a", "7"), keyed("/b", "7"), reused, 1, "honors"},

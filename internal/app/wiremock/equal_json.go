@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"math/big"
 	"slices"
 	"strings"
 )
@@ -24,7 +25,7 @@ func (o jsonOptions) compileMatcher(expected any) (matcher, error) {
 	}
 	test, err := o.compile(expected)
 	return anyValue(func(text string) bool {
-		actual, isJSON := ParseJSON(text)
+		actual, isJSON := parseStrictly(text)
 		return isJSON && test(actual)
 	}), err
 }
@@ -36,8 +37,7 @@ func (o jsonOptions) compile(expected any) (jsonTest, error) {
 	case []any:
 		return o.compileArray(expected)
 	case string:
-		if rest, ok := strings.CutPrefix(expected, "${json-unit."); ok {
-			name, argument, _ := strings.Cut(rest, "}")
+		if name, argument, ok := cutPlaceholder(expected); ok {
 			return compilePlaceholder(name, argument)
 		}
 	case json.Number:
@@ -49,12 +49,15 @@ func (o jsonOptions) compile(expected any) (jsonTest, error) {
 	return func(actual any) bool { return actual == expected }, nil
 }
 
-// compareNumbers is exact for integers of 64 bits, which may be IDs.
+// compareNumbers is exact for numbers without an exponent, which may be IDs.
 func compareNumbers(a, b json.Number) int {
-	i, errA := a.Int64()
-	j, errB := b.Int64()
-	if errA == nil && errB == nil {
-		return cmp.Compare(i, j)
+	const maxLength = 1000
+	if both := string(a + b); len(both) < maxLength && !strings.ContainsAny(both, "eE") {
+		x, isX := new(big.Rat).SetString(string(a))
+		y, isY := new(big.Rat).SetString(string(b))
+		if isX && isY {
+			return x.Cmp(y)
+		}
 	}
 	x, _ := a.Float64() // a number that is out of range becomes infinite
 	y, _ := b.Float64()
@@ -64,6 +67,17 @@ func compareNumbers(a, b json.Number) int {
 func hasType[T any](v any) bool {
 	_, ok := v.(T)
 	return ok
+}
+
+// cutPlaceholder takes a text such as ${json-unit.regex}a.* apart. All but one may also begin with #.
+func cutPlaceholder(text string) (name, argument string, ok bool) {
+	if text == "" || (text[0] != '$' && text[0] != '#') || text == "#{json-unit.ignore-element}" {
+		return "", "", false
+	}
+	if rest, ok := strings.CutPrefix(text[1:], "{json-unit."); ok {
+		return strings.Cut(rest, "}")
+	}
+	return "", "", false
 }
 
 func compilePlaceholder(name, argument string) (jsonTest, error) {
@@ -77,7 +91,7 @@ func compilePlaceholder(name, argument string) (jsonTest, error) {
 	case "any-boolean":
 		return hasType[bool], nil
 	case "regex":
-		matches, err := compileRegexp(argument)
+		matches, err := compileRegexp("(?-s)" + argument)
 		return func(actual any) bool { return hasType[string](actual) && matches(textOf(actual)) }, err
 	}
 	return nil, unsupported("json-unit." + name)

@@ -96,6 +96,9 @@ func indexStep(index int) func(any) []any {
 // filterStep tests the elements of a list. As in WireMock, it tests an object itself, and not its fields.
 func filterStep(test jsonTest) func(any) []any {
 	return func(v any) []any {
+		if !isContainer(v) {
+			return nil
+		}
 		return slices.DeleteFunc(slices.Clone(elementsOf(v)), func(element any) bool { return !test(element) })
 	}
 }
@@ -137,7 +140,7 @@ func compileFilter(text string) (jsonTest, error) {
 
 func compileComparison(text string) (jsonTest, error) {
 	groups := comparison.FindStringSubmatch(text)
-	if groups == nil {
+	if groups == nil || !isDefinite(groups[1]) {
 		return nil, errJSONPath
 	}
 	operator, isNegated := groups[2], groups[2] == "!="
@@ -158,8 +161,18 @@ func compileOperator(operator, literal string) (jsonTest, error) {
 		return func(any) bool { return true }, nil
 	}
 	if groups := regexpLiteral.FindStringSubmatch(literal); groups != nil && operator == "=~" {
-		matches, err := compileRegexp("(?" + groups[2] + ":" + groups[1] + ")")
-		return func(v any) bool { return matches(textOf(v)) }, err
+		matches, err := compileRegexp("(?" + groups[2] + "-s)" + groups[1])
+		isMatch := func(v any) bool {
+			if v == nil || isContainer(v) {
+				return matches("")
+			}
+			text := javaText(v)
+			if hasType[json.Number](v) && strings.Contains(text, "E") {
+				refuse("a regular expression for a very large or small number")
+			}
+			return matches(text)
+		}
+		return func(v any) bool { return slices.ContainsFunc(elementsOf(v), isMatch) }, err
 	}
 	operand, isValid := ParseJSON(literal)
 	if quotedLiteral.MatchString(literal) {
@@ -175,7 +188,12 @@ func compileOperator(operator, literal string) (jsonTest, error) {
 			return slices.Contains(acceptedOrders[operator], compareNumbers(json.Number(a), json.Number(b)))
 		case hasType[string](v) && hasType[string](operand):
 			return slices.Contains(acceptedOrders[operator], cmp.Compare(a, b))
+		case hasType[json.Number](v) && hasType[string](operand):
+			number, _ := ParseJSON(b)
+			return operator == "==" && hasType[json.Number](number) && compareNumbers(json.Number(a), json.Number(b)) == 0
+		case hasType[string](v) && hasType[json.Number](operand):
+			return operator == "==" && a == b
 		}
-		return operator == "==" && a == b
+		return operator == "==" && encodeJSON(v) == encodeJSON(operand)
 	}, nil
 }

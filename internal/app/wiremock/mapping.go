@@ -11,7 +11,7 @@ import (
 type Mapping struct {
 	Request  requestPattern     `json:"request"`
 	Response responseDefinition `json:"response"`
-	Priority integer            `json:"priority"`
+	Priority *integer           `json:"priority"`
 	// Metadata may have any keys. holdfast reads only "read" and "idempotencyKey".
 	Metadata      map[string]any `json:"metadata"`
 	Scenario      string         `json:"scenarioName"`
@@ -35,7 +35,10 @@ type Mapping struct {
 
 func (m *Mapping) compile(bodies string) (*Stub, error) {
 	const defaultPriority = 5 // as in WireMock
-	s := &Stub{priority: cmp.Or(int(m.Priority), defaultPriority)}
+	s := &Stub{priority: defaultPriority}
+	if m.Priority != nil {
+		s.priority = int(*m.Priority)
+	}
 	if m.Scenario != "" {
 		s.scenario, s.requiredState, s.newState = m.Scenario, m.RequiredState, m.NewState
 	}
@@ -81,18 +84,24 @@ func (s *Stub) compileKey(declaration any) error {
 	case place == "header":
 		key = header(name)
 	case place == "query":
-		key = queryParameter(name)
+		key = func(r *Request) []string { return r.URL.Query()[name] }
 	case place == "form":
-		key = formParameter(name)
+		key = func(r *Request) []string { return r.form()[name] }
 	case place == "jsonPath":
 		path, err := compileJSONPath(name)
 		if err != nil {
 			return err
 		}
-		key = bodyField(path)
+		key = func(r *Request) []string {
+			document, _ := ParseJSON(r.Text) // any other body has no fields
+			return textsOf(path.find(document))
+		}
 	default:
 		return invalid
 	}
-	s.Key = key.first
+	s.Key = func(r *Request) (text string) {
+		_ = refusalOf(func() { text = key.first(r) }) // such a request has no key
+		return text
+	}
 	return nil
 }

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
-	"regexp/syntax"
 	"slices"
 	"strings"
 )
@@ -109,23 +107,6 @@ func compileTextMatcher(operator, operand string, ignoresCase bool) (matcher, er
 	return nil, fmt.Errorf("unknown operator %q: %w", operator, errPattern)
 }
 
-// javaSyntax has the errors that Go gives for look-arounds, back references and possessive quantifiers.
-var javaSyntax = []syntax.ErrorCode{
-	syntax.ErrInvalidPerlOp, syntax.ErrInvalidNamedCapture, syntax.ErrInvalidEscape, syntax.ErrInvalidRepeatOp,
-}
-
-// compileRegexp returns the test of whether a whole text matches.
-func compileRegexp(pattern string) (func(string) bool, error) {
-	if _, err := regexp.Compile(pattern); err != nil { // the other error would quote the anchors too
-		if e, ok := errors.AsType[*syntax.Error](err); ok && slices.Contains(javaSyntax, e.Code) {
-			return nil, unsupported(fmt.Sprintf("%.4s in a regular expression", e.Expr))
-		}
-		return nil, err
-	}
-	whole, err := regexp.Compile(`^(?s:` + pattern + `)$`)
-	return whole.MatchString, err
-}
-
 // compileList returns the test for an operator that combines patterns.
 func compileList(operator string, operand any) (matcher, error) {
 	patterns, _ := operand.([]any)
@@ -147,38 +128,11 @@ func compileList(operator string, operand any) (matcher, error) {
 	case "and":
 		return singly(all), nil
 	case "includes":
-		return all, nil
+		return func(values []string) bool { return len(values) > 0 && all(values) }, nil
 	case "hasExactly":
 		return func(values []string) bool { return len(values) == len(matchers) && all(values) }, nil
 	}
 	return func(values []string) bool {
 		return slices.ContainsFunc(matchers, func(m matcher) bool { return m(values) })
 	}, nil
-}
-
-// compilePathMatcher takes a path, which must lead to a value, or a pattern for the values at its "expression".
-func compilePathMatcher(operand any) (matcher, error) {
-	var matches matcher = func(values []string) bool { return len(values) > 0 }
-	fields, hasPattern := operand.(map[string]any)
-	if hasPattern {
-		inner, err := compileMatcher(fields)
-		if err != nil {
-			return nil, err
-		}
-		operand, matches = fields["expression"], inner
-	}
-	expression, _ := operand.(string)
-	if expression == "" {
-		return nil, errors.New("matchesJsonPath needs an expression, such as $.amount")
-	}
-	path, err := compileJSONPath(expression)
-	testsElements := hasPattern && fields["equalToJson"] == nil
-	return anyValue(func(text string) bool {
-		document, isJSON := ParseJSON(text)
-		found := path.find(document)
-		if len(found) == 1 && testsElements {
-			found = elementsOf(found[0])
-		}
-		return isJSON && matches(textsOf(found))
-	}), err
 }

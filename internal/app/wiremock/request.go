@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -68,15 +67,28 @@ func (p *requestPattern) compile(s *Stub) (err error) {
 			require(named(name), patterns[name].content)
 		}
 	}
-	if name := strings.ToUpper(strings.TrimSpace(p.Method)); name != "ANY" {
+	switch name := strings.ToUpper(strings.TrimSpace(p.Method)); name {
+	case "ANY":
+	case "GET_OR_HEAD":
+		requireText(method, "matches", "GET|HEAD")
+	default:
 		requireText(method, "equalTo", name)
 	}
 	requireText(scheme, "equalTo", p.Scheme)
-	requireText(uri, "equalTo", p.URL)
-	requireText(uri, "matches", p.URLPattern)
-	requireText(urlPath, "equalTo", p.URLPath)
-	requireText(urlPath, "matches", p.URLPathPattern)
-	requireText(urlPath, "matches", p.URLPathTemplate.pattern())
+	switch { // WireMock ignores all but the first of these
+	case p.URL != "":
+		requireText(uri, "equalTo", p.URL)
+	case p.URLPattern != "":
+		requireText(uri, "matches", p.URLPattern)
+	case p.URLPath != "":
+		requireText(urlPath, "equalTo", p.URLPath)
+	case p.URLPathPattern != "":
+		requireText(urlPath, "matches", p.URLPathPattern)
+	case p.URLPathTemplate != "":
+		s.path = p.URLPathTemplate
+		requireText(urlPath, "matches", s.path.pattern())
+		requireEach(s.path.parameter, p.PathParameters)
+	}
 	if name, _ := p.Host.content.(string); strings.Count(name, ":") == 1 {
 		require(hostAndPort, name)
 	} else if p.Host.content != nil {
@@ -88,106 +100,60 @@ func (p *requestPattern) compile(s *Stub) (err error) {
 	if l := cmp.Or(p.BasicAuth, p.Credentials); l != nil {
 		require(basicAuth, l.Username+":"+l.Password)
 	}
-	requireEach(p.URLPathTemplate.parameter, p.PathParameters)
 	requireEach(queryParameter, p.QueryParameters)
 	requireEach(header, p.Headers)
 	requireEach(cookie, p.Cookies)
+	for _, name := range slices.Sorted(maps.Keys(p.Cookies)) {
+		if fields, _ := p.Cookies[name].content.(map[string]any); fields["absent"] == nil {
+			requireText(cookie(name), "matches", ".*") // no other pattern accepts a missing cookie
+		}
+	}
 	requireEach(formParameter, p.FormParameters)
 	for _, pattern := range p.BodyPatterns {
 		require(body, pattern.content)
 	}
-	s.path = p.URLPathTemplate
 	s.noteUnsupported(map[string]any{
 		"multipartPatterns": p.Multipart, "customMatcher": p.CustomMatcher, "clientIp": p.ClientIP,
 	})
 	return err
 }
 
-// part returns the values of a part of a request. A part that is absent has none.
-type part func(*Request) []string
-
-// first returns the first value, or "".
-func (p part) first(r *Request) string {
-	if values := p(r); len(values) > 0 {
-		return values[0]
-	}
-	return ""
-}
-
-func method(r *Request) []string      { return []string{r.Method} }
-func uri(r *Request) []string         { return []string{r.URL.RequestURI()} }
-func urlPath(r *Request) []string     { return []string{r.URL.EscapedPath()} }
-func body(r *Request) []string        { return []string{r.Text} }
-func host(r *Request) []string        { return []string{(&url.URL{Host: r.Host}).Hostname()} }
-func hostAndPort(r *Request) []string { return []string{host(r)[0] + ":" + port(r)[0]} }
-
-var defaultPorts = map[string]string{"http": "80", "https": "443"}
-
-func port(r *Request) []string {
-	return []string{cmp.Or((&url.URL{Host: r.Host}).Port(), defaultPorts[scheme(r)[0]])}
-}
-
-func scheme(r *Request) []string {
-	if r.UsesTLS {
-		return []string{"https"}
-	}
-	return []string{"http"}
-}
-
-func basicAuth(r *Request) []string {
-	if user, password, ok := r.BasicAuth(); ok {
-		return []string{user + ":" + password}
-	}
-	return nil
-}
-
-func header(name string) part {
-	if strings.EqualFold(name, "Host") { // package http removes it from the headers
-		return func(r *Request) []string { return []string{r.Host} }
-	}
-	return func(r *Request) []string { return r.Header.Values(name) }
-}
-
-func queryParameter(name string) part {
-	return func(r *Request) []string { return r.URL.Query()[name] }
-}
-
-func formParameter(name string) part {
-	return func(r *Request) []string { return r.form()[name] }
-}
-
-func cookie(name string) part {
-	return func(r *Request) (values []string) {
-		for _, c := range r.CookiesNamed(name) {
-			values = append(values, c.Value)
-		}
-		return values
-	}
-}
-
-func bodyField(path jsonPath) part {
-	return func(r *Request) []string {
-		document, _ := ParseJSON(r.Text) // any other body has no fields
-		return textsOf(path.find(document))
-	}
-}
-
-// pathTemplate is a path with variables, as in /orders/{id}.
+// pathTemplate is a path with variables and wildcards, as in /orders/{id}/**.
 type pathTemplate string
 
-var pathVariable = regexp.MustCompile(`\{[^{}]+\}`)
+var pathVariable = regexp.MustCompile(`\{[^}]+\}|\*\*`)
 
-// pattern returns a regular expression with a group for each variable.
-func (t pathTemplate) pattern() string {
-	literals := pathVariable.Split(string(t), -1)
-	for i, literal := range literals {
-		literals[i] = regexp.QuoteMeta(strings.ToValidUTF8(literal, ""))
+const wildcard = "**"
+
+// pattern returns a regular expression with a group for each variable and wildcard.
+func (t pathTemplate) pattern() (pattern string) {
+	variables := pathVariable.FindAllString(string(t), -1)
+	for i, literal := range pathVariable.Split(string(t), -1) {
+		pattern += regexp.QuoteMeta(strings.ToValidUTF8(literal, ""))
+		if i < len(variables) && variables[i] == wildcard {
+			pattern += "(.*?)"
+		} else if i < len(variables) {
+			pattern += "([^/]+)"
+		}
 	}
-	return strings.Join(literals, "([^/]+)")
+	return pattern
+}
+
+// names returns the name of each group. That of a wildcard is its number.
+func (t pathTemplate) names() (names []string) {
+	withoutFormat, wildcards := strings.NewReplacer("{", "", "}", "", ".", "", ";", "", "*", ""), 0
+	for _, variable := range pathVariable.FindAllString(string(t), -1) {
+		if variable == wildcard {
+			variable = strconv.Itoa(wildcards)
+			wildcards++
+		}
+		names = append(names, withoutFormat.Replace(variable))
+	}
+	return names
 }
 
 func (t pathTemplate) parameter(name string) part {
-	index := slices.Index(pathVariable.FindAllString(string(t), -1), "{"+name+"}")
+	index := slices.Index(t.names(), name)
 	whole := regexp.MustCompile("^" + t.pattern() + "$")
 	return func(r *Request) []string {
 		if groups := whole.FindStringSubmatch(r.URL.EscapedPath()); groups != nil && index >= 0 {

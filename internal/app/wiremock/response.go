@@ -66,6 +66,10 @@ func (d *responseDefinition) compile(s *Stub, bodies string) error {
 	if len(d.Transformers) > 0 {
 		return s.tolerate(s.compileTemplate())
 	}
+	s.replaceTags(func(tag string) string {
+		s.KeepsTags = s.KeepsTags || tag != callNumber
+		return tag
+	})
 	return nil
 }
 
@@ -98,11 +102,11 @@ func (d *responseDefinition) compileBody(s *Stub, bodies string) error {
 		}
 		s.Body = string(data)
 	case hasJSON:
-		data, err := json.Marshal(d.JSONBody.content)
-		if err != nil {
-			return fmt.Errorf("jsonBody: %w", err)
+		text := encodeJSON(d.JSONBody.content)
+		if text == "" {
+			return errors.New("jsonBody has a value that JSON lacks, such as infinity")
 		}
-		s.Response = JSONResponse(s.Status, string(data))
+		s.Response = JSONResponse(s.Status, text)
 	default:
 		data, err := base64.StdEncoding.DecodeString(d.Base64Body)
 		if err != nil {

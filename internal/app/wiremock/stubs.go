@@ -10,7 +10,6 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 )
 
@@ -53,6 +52,8 @@ type Stub struct {
 	IsRead bool
 	// Key returns a request's idempotency key, or "". It is nil unless the stub declares where the key is.
 	Key func(*Request) string
+	// KeepsTags is true if the response has tags, but is no template. WireMock has an option that makes it one.
+	KeepsTags bool
 	// Mock is the address of the server that answers, or "".
 	Mock string
 	// Unsupported is why the stub cannot answer, or nil. A condition that cannot be tested counts as met.
@@ -71,6 +72,25 @@ type unsupported string
 
 func (feature unsupported) Error() string { return string(feature) + " is not supported" }
 
+// refuse ends the test of a condition or the filling of a template, if this package does not know what WireMock makes of
+// the request. Few requests are such, and the error would have to pass through every matcher, so it is a panic.
+func refuse(feature unsupported) { panic(feature) }
+
+// refusalOf calls f, and returns the error with which that has called [refuse], or nil.
+func refusalOf(f func()) (err error) {
+	defer func() {
+		switch problem := recover().(type) {
+		case nil:
+		case unsupported:
+			err = problem
+		default:
+			panic(problem)
+		}
+	}()
+	f()
+	return nil
+}
+
 // tolerate notes the error of an unsupported feature, and returns any other error.
 func (s *Stub) tolerate(err error) error {
 	if _, ok := errors.AsType[unsupported](err); !ok {
@@ -83,12 +103,29 @@ func (s *Stub) tolerate(err error) error {
 // IsStateful reports whether the stub's answer may depend on earlier calls.
 func (s *Stub) IsStateful() bool { return s.Mock != "" || s.requiredState != "" }
 
-func (s *Stub) matches(r *Request, states Scenarios) bool {
+// match returns nil if the stub cannot answer a request. If the answer is not known, it returns a copy with the reason.
+func (s *Stub) match(r *Request, states Scenarios) *Stub {
 	const initialState = "Started"
 	if s.requiredState != "" && s.requiredState != cmp.Or(states[s.scenario], initialState) {
-		return false
+		return nil
 	}
-	return !slices.ContainsFunc(s.conditions, func(holds func(*Request) bool) bool { return !holds(r) })
+	var refusal error
+	for _, holds := range s.conditions {
+		isMet := true
+		refusal = cmp.Or(refusal, refusalOf(func() { isMet = holds(r) }))
+		if !isMet {
+			return nil
+		}
+	}
+	if s.Unsupported == nil && refusal == nil && len(s.expressions) > 0 {
+		refusal = refusalOf(func() { s.Respond(r, 0) })
+	}
+	if s.Unsupported != nil || refusal == nil {
+		return s
+	}
+	refused := *s
+	refused.Unsupported = refusal
+	return &refused
 }
 
 // Scenarios has the state of each scenario that has left its initial state.
@@ -118,8 +155,8 @@ func (s Stubs) Find(r *Request, states Scenarios) (chosen, wireMocks *Stub) {
 		if first != nil && candidate.priority > first.priority {
 			break
 		}
-		if candidate.matches(r, states) {
-			first, last = cmp.Or(first, candidate), candidate
+		if matched := candidate.match(r, states); matched != nil {
+			first, last = cmp.Or(first, matched), matched
 		}
 	}
 	if s.prefersLast {

@@ -87,14 +87,14 @@ func (s *Stub) compileExpression(text string) (expression, error) {
 	switch {
 	case isCall("jsonPath", 2, "default") && words[1] == "request.body":
 		if path, err := compileJSONPath(words[2]); err == nil && isDefinite(words[2]) {
-			compiled = quote(bodyField(path), options["default"])
+			compiled = quoteField(path, options["default"])
 		}
 	case isCall("randomValue", 0, "type", "length", "uppercase"):
 		compiled = randomValue(options)
 	case isCall("now", 0, "format"):
 		compiled = now(options["format"])
 	case isCall(words[0], 0):
-		compiled = quote(s.partNamed(words[0]), "")
+		compiled = quote(s.partNamed(words[0]))
 	}
 	if compiled == nil {
 		return nil, unsupported(fmt.Sprintf("this use of %.40s in a template", words[0]))
@@ -108,11 +108,24 @@ func isDefinite(path string) bool {
 }
 
 // quote returns the expression for a part of the request, or nil if the part is nil.
-func quote(p part, fallback string) expression {
+func quote(p part) expression {
 	if p == nil {
 		return nil
 	}
-	return func(r *Request, _ *rand.Rand) string { return cmp.Or(p.first(r), fallback) }
+	return func(r *Request, _ *rand.Rand) string { return p.first(r) }
+}
+
+// quoteField returns the expression for a field of the body. An empty body does not get the fallback.
+func quoteField(path jsonPath, fallback string) expression {
+	return func(r *Request, _ *rand.Rand) string {
+		if body(r) == nil {
+			return ""
+		}
+		if found := path.find(documentOf(r.Text)); len(found) > 0 && found[0] != nil {
+			return javaText(found[0])
+		}
+		return fallback
+	}
 }
 
 // partNamed returns the part with a name such as request.path.[1], or nil.
@@ -122,8 +135,15 @@ func (s *Stub) partNamed(text string) part {
 		return nil
 	}
 	field, name := groups[1], groups[2]
+	if strings.HasPrefix(text, "request.requestLine.") && slices.Contains([]string{"body", "headers", "cookies"}, field) {
+		return nil
+	}
+	path := part(decodedPath)
+	if len(s.path.names()) > 0 { // then WireMock does not decode it
+		path = urlPath
+	}
 	whole := map[string]part{
-		"url": uri, "path": urlPath, "method": method, "scheme": scheme, "host": host, "port": port, "body": body,
+		"url": uri, "path": path, "method": method, "scheme": scheme, "host": host, "port": port, "body": body,
 	}
 	named := map[string]func(string) part{
 		"query": queryParameter, "headers": header, "cookies": cookie, "path": s.path.parameter,
@@ -135,7 +155,7 @@ func (s *Stub) partNamed(text string) part {
 		return whole[field]
 	case isSegment:
 		return func(r *Request) []string {
-			segments := strings.Split(strings.TrimPrefix(r.URL.EscapedPath(), "/"), "/")
+			segments := strings.FieldsFunc(path.first(r), func(c rune) bool { return c == '/' })
 			return segments[min(index, len(segments)):]
 		}
 	case named[field] != nil:

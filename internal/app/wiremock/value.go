@@ -72,6 +72,10 @@ func textOf(v any) string {
 	if text, ok := v.(string); ok {
 		return text
 	}
+	return encodeJSON(v)
+}
+
+func encodeJSON(v any) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)

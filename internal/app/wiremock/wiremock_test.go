@@ -1,6 +1,7 @@
 package wiremock
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -48,8 +49,8 @@ func TestMatches(t *testing.T) {
 			case '{':
 				s = parseOne(t, fmt.Sprintf(format, line))
 			case '+', '-':
-				if got := s.matches(newRequest(line[1:]), nil); got != (line[0] == '+') || s.Unsupported != nil {
-					t.Errorf("line %d, as %s: matches = %v, %v", i+1, format, got, s.Unsupported)
+				if m := s.match(newRequest(line[1:]), nil); (m != nil) != (line[0] == '+') || cmp.Or(m, s).Unsupported != nil {
+					t.Errorf("line %d, as %s: got %+v", i+1, format, m)
 				}
 			}
 		}
@@ -59,7 +60,7 @@ func TestMatches(t *testing.T) {
 func TestHostWithPort(t *testing.T) {
 	for port, want := range map[int]bool{80: true, 8443: false} {
 		s := parseOne(t, fmt.Sprintf(`request: {method: " post ", host: "pay.test:%d"}`, port))
-		if got := s.matches(newRequest("/"), nil); got != want {
+		if got := s.match(newRequest("/"), nil) != nil; got != want {
 			t.Errorf("port %d: matches = %v", port, got)
 		}
 	}
@@ -107,7 +108,7 @@ func TestTemplates(t *testing.T) {
 		for text, want := range map[string]string{
 			"{{request.path.[1]}} {{request.pathSegments.0}} {{request.path.id}}": "7 a 7",
 			"{{request.query.q}} {{{request.headers.X-Id}}} {{ request.url }}":    `x h /a/7\?q=x`,
-			`{"a":{{jsonPath request.body '$.amount'}}}`:                          `{"a":1.50}`,
+			`{"a":{{jsonPath request.body '$.amount'}}}`:                          `{"a":1.5}`,
 			"{{jsonPath request.body '$.note'}}":                                  "{{now}}",
 			"{{jsonPath request.body '$.no' default='0'}}{{request.path.[9]}}":    "0",
 			"{{now}} {{now format='unix'}}":                                       "2000-01-01T00:00:00Z 946684800",
@@ -143,7 +144,7 @@ func TestUnsupportedFeaturesAreNamed(t *testing.T) {
 		withTemplate("{{now timezone='Asia/Tokyo'}}"):              "now",
 	} {
 		s := parseOne(t, text)
-		if !strings.Contains(fmt.Sprint(s.Unsupported), want) || !s.matches(newRequest("/a/7"), nil) {
+		if !strings.Contains(fmt.Sprint(s.Unsupported), want) || s.match(newRequest("/a/7"), nil) == nil {
 			t.Errorf("%s: %v, want a stub that matches and names %q", text, s.Unsupported, want)
 		}
 	}
@@ -220,13 +221,16 @@ func TestRead(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(withTemplate("{{jsonPath request.body '$.a[0]'}} {{randomValue length=3}}"))
 	f.Add(`request: {bodyPatterns: [{matchesJsonPath: "$..a[?(@ > 1)]"}, {equalToJson: {a: [7]}}]}`)
+	f.Add(`request: {urlPattern: '[^\s\p{Alnum}]\Q.\E.*', urlPathTemplate: "/**/{id}"}`)
 	bodies, request := f.TempDir(), newRequest(`/a/7 | {"a": [7]}`)
 	f.Fuzz(func(t *testing.T, text string) {
 		stubs, _ := parse([]byte(text), "", bodies)
 		synctest.Test(t, func(t *testing.T) {
 			for _, s := range stubs {
-				first, second := s.Respond(request, 1), s.Respond(request, 1)
-				if s.matches(request, nil) && first.Body != second.Body {
+				if m := s.match(request, nil); m == nil || m.Unsupported != nil {
+					continue
+				}
+				if first, second := s.Respond(request, 1), s.Respond(request, 1); first.Body != second.Body {
 					t.Errorf("got %q, and then %q", first.Body, second.Body)
 				}
 			}
