@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"time"
 
+	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/servers/member"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 )
 
@@ -33,40 +36,85 @@ func (c setup) startMember(s *server, seed int64) error {
 }
 
 // bootEnsemble starts the servers, and runs them up to the epoch.
-func (c setup) bootEnsemble(n *network) error {
+func (c setup) bootEnsemble(n *network) (version string, err error) {
+	n.now += int64(c.rotation) * int64(time.Millisecond) // an old etcd seeds its election timeouts with the time
 	for _, s := range n.servers {
-		if err := c.startMember(s, int64(1+s.index)<<32); err != nil {
-			return err
+		if err := c.startMember(s, int64(1+s.index)<<32+int64(c.rotation)); err != nil {
+			return "", err
 		}
 		n.runUntil(n.now + int64(startInterval))
 	}
 	n.runUntil(c.epoch)
-	for _, s := range n.servers {
-		if n.err != nil {
-			break
-		}
-		if err := c.ensemble.Ready(s.dialDirect); err != nil && n.err == nil {
-			return errors.Join(fmt.Errorf("%w: %s: %w", errSlowBoot, s.name, err), s.logTail())
-		}
+	if n.err != nil {
+		return "", n.err
 	}
-	return n.err
+	if version, err = n.membersReady(c.topology); err != nil && n.err == nil {
+		return "", fmt.Errorf("%w: %w", errSlowBoot, err)
+	}
+	return version, n.err
 }
 
-// directConn is a connection that bypasses the network. It has only the methods of an
-// [io.ReadWriteCloser], and a read returns what the server has answered at once.
-type directConn struct {
-	net.Conn
-	control
-	server *server
+// membersReady returns the version of the members if each of them has a leader.
+func (n *network) membersReady(t cluster.Topology) (version string, err error) {
+	for _, s := range n.servers {
+		status, err := s.status(t)
+		if err == nil && !status.HasLeader {
+			err = errors.New("it has no leader")
+		}
+		if err != nil {
+			return "", errors.Join(fmt.Errorf("%s: %w", s.name, err), s.logTail())
+		}
+		version = status.Version
+	}
+	return version, nil
 }
 
-func (s *server) dialDirect(context.Context) (net.Conn, error) {
+func (n *network) leader(t cluster.Topology) (string, error) {
+	var names []string
+	for _, s := range n.servers {
+		names = append(names, s.name)
+	}
+	return member.Leader(names, func(name string) (member.Status, error) { return n.server(name).status(t) })
+}
+
+// Leader implements [cluster.Led].
+func (w *World) Leader(context.Context) (leader string, err error) {
+	err = w.try(func() (err error) {
+		leader, err = w.net.leader(w.cfg.Topology)
+		return err
+	})
+	return leader, err
+}
+
+// etcdBoots is the number of templates of an etcd cluster. A Go program seeds its runtime at startup, so
+// all copies of one would draw the same election timeouts. It has no common divisor with three or five members.
+const etcdBoots = 4
+
+// rotateNames renames the members of a new network, so that the seed decides which name the leader has.
+func (n *network) rotateNames(leader int, seed uint64) {
+	count := len(n.servers)
+	first := (leader + count - int(seed%uint64(count))) % count
+	n.servers = slices.Concat(n.servers[first:], n.servers[:first])
+	for i, s := range n.servers {
+		s.index, s.name = i, cluster.NodeName(i+1)
+	}
+}
+
+// status asks a member, past the network and in no time.
+func (s *server) status(t cluster.Topology) (member.Status, error) {
 	if !s.responds() || !s.listens(s.port) {
-		return nil, errUnresponsive
+		return member.Status{}, errUnresponsive
 	}
 	c := &directConn{server: s}
 	c.socket = s.connect(&c.control, ownPort)
-	return c, nil
+	defer c.close()
+	return member.Ask(t, c)
+}
+
+// directConn is a connection that bypasses the network. A read returns what the server has answered at once.
+type directConn struct {
+	control
+	server *server
 }
 
 func (c *directConn) Write(b []byte) (int, error) {
@@ -83,8 +131,7 @@ func (c *directConn) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-func (c *directConn) Close() error {
+func (c *directConn) close() {
 	c.server.post(record{kind: recordEnd, id: c.socket.id})
 	c.server.run()
-	return nil
 }

@@ -62,6 +62,9 @@ func New(cfg simbackend.Config) (_ *World, err error) {
 	if c.topology == cluster.Sentinel && c.nodes > 1 {
 		c.rotation = int(cfg.Seed % uint64(c.nodes-1))
 	}
+	if c.topology == cluster.Etcd {
+		c.rotation = int(cfg.Seed % etcdBoots)
+	}
 	if cfg.Waiting == nil {
 		cfg.Waiting = func() error { return nil }
 	}
@@ -155,5 +158,5 @@ func (w *World) Abilities() []cluster.Ability { return simbackend.Abilities(w.cf
 // Elects implements [cluster.Elector].
 func (w *World) Elects() bool { return w.cfg.Topology == cluster.Sentinel }
 
-// Version returns the product and version of the servers, or "" for an ensemble.
+// Version returns the product and version of the servers.
 func (w *World) Version() (product, version string) { return w.template.product, w.template.version }
