@@ -47,6 +47,10 @@ const mysqlSchema = `CREATE DATABASE shop; USE shop; ` + mysqlSeats + `;
 		COMMIT; START TRANSACTION; SELECT MAX(id) INTO @id FROM audit_log; ROLLBACK;
 		INSERT INTO audit_log VALUES (7);
 	END;
+	CREATE PROCEDURE heedless() BEGIN
+		DECLARE CONTINUE HANDLER FOR SQLEXCEPTION INSERT INTO audit_log VALUES (9);
+		UPDATE seats SET n = 1 WHERE id = 2;
+	END;
 	CREATE PROCEDURE failing() BEGIN INSERT INTO audit_log VALUES (8); INSERT INTO audit_log VALUES (9), (1); END;
 	CREATE TABLE odd (id binary(16) PRIMARY KEY, flag bit(1), doc json, at timestamp NULL, body longblob, ` +
 	"`a'b` int(5) zerofill) ENGINE = MyISAM"
@@ -205,6 +209,7 @@ func TestManagedMySQL(t *testing.T) {
 			t.Run("each run starts from the template", func(t *testing.T) { testMySQLReset(t, n) })
 			t.Run("runs repeat", func(t *testing.T) { testMySQLRepeats(t, n) })
 			t.Run("rows", func(t *testing.T) { testMySQLRows(t, n) })
+			t.Run("the rows of a deadlock", func(t *testing.T) { testMySQLDeadlock(t, n) })
 			t.Run("double quotes", func(t *testing.T) { testMySQLQuotes(t, n) })
 			t.Run("obstacles", func(t *testing.T) { testMySQLObstacles(t, n, server) })
 			if server == "MariaDB" {
@@ -343,6 +348,30 @@ func testMySQLRows(t *testing.T, n *Network) {
 				slices.SortFunc(row.Columns, func(a, b trace.Column) int { return strings.Compare(a.Name, b.Name) })
 			}
 		}
+		return requests
+	})
+}
+
+// testMySQLDeadlock lets a procedure hide the error, so that only the server can know of the rollback.
+func testMySQLDeadlock(t *testing.T, n *Network) {
+	cases := [][2]string{
+		{"BEGIN; UPDATE seats SET n = 1 WHERE id = 1", "update seats(1) n rolled back"},
+		{"BEGIN; UPDATE seats SET n = 2 WHERE id = 2; INSERT INTO audit_log VALUES (1), (2)",
+			"update seats(2) n; insert audit_log(1); insert audit_log(2)"},
+		{"CALL heedless()", "insert audit_log(9)"},
+		{"UPDATE seats SET n = 2 WHERE id = 1; COMMIT", "update seats(1) n"},
+	}
+	wantRows(t, cases, func(statements []string) []trace.Event {
+		_, requests := runWorker(t, n, nil, len(statements), func(_ context.Context, env runner.Env) error {
+			config := mysqlConfig("tcp", "db.internal:3306", "shop")
+			config.DialFunc = env.Dial
+			sessions := [][]step{
+				{{0, statements[0], ""}, {2, statements[2], ""}},
+				{{1, statements[1], ""}, {3, statements[3], ""}},
+			}
+			runSteps(sessions, func() (func(string) string, func()) { return mysqlSession(t, config) })
+			return nil
+		})
 		return requests
 	})
 }

@@ -29,7 +29,8 @@ type zoneDialect struct {
 // Each way takes a lease of 30 seconds in a column. It gets the time that the program's clock shows.
 func (d zoneDialect) ways(local func(seconds int) string) map[string]string {
 	claim := func(column, until, now string) string {
-		return fmt.Sprintf("UPDATE leases SET %[1]s = %[2]s, changed = %[4]s WHERE %[1]s <= %[3]s", column, until, now, d.now)
+		const format = "UPDATE leases SET %[1]s = %[2]s, changed = %[4]s WHERE %[1]s <= %[3]s"
+		return fmt.Sprintf(format, column, until, now, d.now)
 	}
 	return map[string]string{
 		"by the session's clock":     claim("plain", d.now+d.later, d.now),

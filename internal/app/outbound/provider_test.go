@@ -70,7 +70,8 @@ func TestOnlyAStoredAnswerIsMarkedAsReplayed(t *testing.T) {
 			reply := make([]byte, 4096)
 			n, err := conn.Read(reply)
 			conn.Close()
-			if isMarked := strings.Contains(string(reply[:n]), "\r\nIdempotent-Replayed: true\r\n"); isMarked != (i == 1) {
+			isMarked := strings.Contains(string(reply[:n]), "\r\nIdempotent-Replayed: true\r\n")
+			if isMarked != (i == 1) {
 				t.Errorf("call %d got %q, %v", i+1, reply[:n], err)
 			}
 		}

@@ -84,8 +84,8 @@ func describeAnswer(method string, status int, body string) string {
 	return strings.TrimPrefix(fmt.Sprintf("%d%q", status, body), "200")
 }
 
-// TestAnswersAreThoseOfWireMock uses the answers that [TestRealWireMock] has recorded. A call gets the same answer, or is
-// refused.
+// TestAnswersAreThoseOfWireMock uses the answers that [TestRealWireMock] has recorded. A call gets the same answer,
+// or is refused.
 func TestAnswersAreThoseOfWireMock(t *testing.T) {
 	recorded, err := os.ReadFile("testdata/answers.txt")
 	cases, lines := readCorpus(t), strings.Split(strings.TrimSpace(string(recorded)), "\n")

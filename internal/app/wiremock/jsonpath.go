@@ -190,7 +190,8 @@ func compileOperator(operator, literal string) (jsonTest, error) {
 			return slices.Contains(acceptedOrders[operator], cmp.Compare(a, b))
 		case hasType[json.Number](v) && hasType[string](operand):
 			number, _ := ParseJSON(b)
-			return operator == "==" && hasType[json.Number](number) && compareNumbers(json.Number(a), json.Number(b)) == 0
+			isEqual := hasType[json.Number](number) && compareNumbers(json.Number(a), json.Number(b)) == 0
+			return operator == "==" && isEqual
 		case hasType[string](v) && hasType[json.Number](operand):
 			return operator == "==" && a == b
 		}

@@ -74,8 +74,8 @@ func header(name string) part {
 }
 
 // commonType matches the values that WireMock's HTTP server replaces with its own spelling.
-var commonType = regexp.MustCompile(
-	`(?i)^(text/(?:plain|html|xml|json)|application/(?:json|x-www-form-urlencoded))(?:(; ?charset=)(utf-8|iso-8859-1))?$`)
+var commonType = regexp.MustCompile(`(?i)^(text/(?:plain|html|xml|json)|application/(?:json|x-www-form-urlencoded))` +
+	`(?:(; ?charset=)(utf-8|iso-8859-1))?$`)
 
 func contentTypes(r *Request) (values []string) {
 	for _, value := range r.Header.Values("Content-Type") {

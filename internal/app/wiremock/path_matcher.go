@@ -45,7 +45,7 @@ func documentOf(text string) any {
 	return text
 }
 
-// parseStrictly is [ParseJSON] for a text that WireMock parses. Its parsers accept many mistakes, such as single quotes.
+// parseStrictly is [ParseJSON] for a text that WireMock parses. Its parsers also accept some invalid JSON.
 func parseStrictly(text string) (document any, isJSON bool) {
 	document, isJSON = ParseJSON(text)
 	if !isJSON && strings.IndexAny(strings.TrimSpace(text), `{["'`) == 0 {

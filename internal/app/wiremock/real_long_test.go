@@ -80,7 +80,8 @@ func TestRealWireMock(t *testing.T) {
 	var recorded strings.Builder
 	for _, c := range readCorpus(t) {
 		exchange(t, address, parseCorpusRequest("POST /__admin/reset"))
-		load := fmt.Sprintf("POST /__admin/mappings/import HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n", len(c.file))
+		const format = "POST /__admin/mappings/import HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n"
+		load := fmt.Sprintf(format, len(c.file))
 		if answer := exchange(t, address, corpusRequest{head: load, body: c.file}); answer != "+" {
 			t.Errorf("%s is refused with %s", c.line, answer)
 		}

@@ -72,8 +72,8 @@ type unsupported string
 
 func (feature unsupported) Error() string { return string(feature) + " is not supported" }
 
-// refuse ends the test of a condition or the filling of a template, if this package does not know what WireMock makes of
-// the request. Few requests are such, and the error would have to pass through every matcher, so it is a panic.
+// refuse ends the test of a condition or the filling of a template, if this package does not know what WireMock makes
+// of the request. That is rare, and an error would have to pass through every matcher, so it is a panic.
 func refuse(feature unsupported) { panic(feature) }
 
 // refusalOf calls f, and returns the error with which that has called [refuse], or nil.

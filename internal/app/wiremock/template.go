@@ -135,7 +135,8 @@ func (s *Stub) partNamed(text string) part {
 		return nil
 	}
 	field, name := groups[1], groups[2]
-	if strings.HasPrefix(text, "request.requestLine.") && slices.Contains([]string{"body", "headers", "cookies"}, field) {
+	isInLine := !slices.Contains([]string{"body", "headers", "cookies"}, field)
+	if strings.HasPrefix(text, "request.requestLine.") && !isInLine {
 		return nil
 	}
 	path := part(decodedPath)

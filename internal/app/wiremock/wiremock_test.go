@@ -49,7 +49,8 @@ func TestMatches(t *testing.T) {
 			case '{':
 				s = parseOne(t, fmt.Sprintf(format, line))
 			case '+', '-':
-				if m := s.match(newRequest(line[1:]), nil); (m != nil) != (line[0] == '+') || cmp.Or(m, s).Unsupported != nil {
+				m := s.match(newRequest(line[1:]), nil)
+				if (m != nil) != (line[0] == '+') || cmp.Or(m, s).Unsupported != nil {
 					t.Errorf("line %d, as %s: got %+v", i+1, format, m)
 				}
 			}

@@ -43,8 +43,8 @@ HIDDEN int wants_reports(void);
 // add_note is like add_report for JSON that is about no row.
 HIDDEN void add_note(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-// The fields are in the structure THD, except for UNDO_RECORDS in InnoDB's trx_t. The bits describe the calling trigger.
-// internal/app/database has the same constants.
+// The fields are in the structure THD, except for UNDO_RECORDS in InnoDB's trx_t. The bits describe the calling
+// trigger. internal/app/database has the same constants.
 enum field { INSERT_ID, HAS_INSERT_ID, ROW_COUNT, ROLLBACK_COUNT, UNDO_RECORDS, SQL_MODE, FIELDS };
 enum { BEFORE_INSERT = 1, AFTER_INSERT, AFTER_DELETE, TRIGGER_EVENT = 3 };
 enum { HAS_OTHER_TRIGGER = 4, KEEPS_IDENTICAL_ROWS = 8 };

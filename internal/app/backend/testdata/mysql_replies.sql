@@ -76,6 +76,7 @@ BEGIN; DELETE FROM pairs WHERE id = 1; INSERT INTO pairs VALUES (1, 'a', NULL); 
 REPLACE INTO people VALUES (20, 'd', 0)
 REPLACE INTO parents SELECT * FROM parents
 REPLACE INTO plain VALUES (1, 1); REPLACE INTO plain VALUES (1, 1)
+REPLACE INTO audited SELECT * FROM audited; SHOW WARNINGS
 REPLACE INTO audited SELECT * FROM audited
 -- MariaDB adds up the counts of a procedure's statements.
 CALL store() -- not on MariaDB
@@ -97,7 +98,7 @@ INSERT INTO people (n) SELECT 1
 INSERT INTO people (name) SELECT NULL
 UPDATE people, pairs SET people.name = NULL, pairs.name = NULL WHERE pairs.id = people.id
 INSERT INTO people (name) VALUES ('far too long')
-INSERT IGNORE INTO people (name) VALUES ('far too long')
+INSERT IGNORE INTO people (name) VALUES ('far too long'); SHOW WARNINGS
 DELETE people, pairs FROM people JOIN pairs ON pairs.id = people.id WHERE people.id = 2
 SELECT * FROM people ORDER BY id
 
@@ -114,8 +115,8 @@ INSERT INTO pairs (id, name) VALUES (52, NULL), (53, 'far too long')
 INSERT INTO pairs (id) SELECT 54
 INSERT INTO pairs (id) VALUES (54) ON DUPLICATE KEY UPDATE body = 'x'
 UPDATE pairs SET name = NULL WHERE id IN (1, 3)
-INSERT INTO odd (id, at, ts, b, f, e, t, j, g, bits, u) VALUES (1, 0, 0, 0xff, 1e38, 'z', 0x81, '[1]', POINT(1, 2), ~0, ~0)
-UPDATE odd SET at = '2026-02-00', f = 'x'
+INSERT INTO odd (id, at, ts, b, f, e, t, j, g, bits, u) VALUES (1, 0, 0, 0xff, 1e38, 'z', 0x81, '[1]', POINT(1, 2), ~0, ~0); SHOW WARNINGS
+UPDATE odd SET at = '2026-02-00', f = 'x'; SHOW WARNINGS
 SET sql_mode = DEFAULT
 UPDATE odd SET id = 2
 DELETE FROM odd
