@@ -13,7 +13,9 @@ const Late = "late"
 
 // lengthening lists the commands that are renewals even if they find no key. A script that finds
 // none may be a cleanup.
-var lengthening = []string{"PEXPIRE", "EXPIRE", "PEXPIREAT", "EXPIREAT", "GETEX"}
+var lengthening = []string{
+	"PEXPIRE", "EXPIRE", "PEXPIREAT", "EXPIREAT", "GETEX", "HPEXPIRE", "HEXPIRE", "HPEXPIREAT", "HEXPIREAT", "HGETEX",
+}
 
 // renewedLate finds a renewal that is scheduled for the end of the lease, so that every long hold
 // has a gap in which another client can acquire:
@@ -35,7 +37,8 @@ func (f evidence) renewedLate(a *facts.Acquisition) (Found, bool) {
 	}
 	late := map[string]bool{}
 	for _, s := range f.Keys.Of(a.Client, gap.Index, f.WatchEnd(a)) {
-		renews := s.Owner == a.Alias || s.Owner == "" && slices.Contains(lengthening, s.Cmd)
+		lengthens := slices.Contains(lengthening, s.Cmd) || s.Cmd == "SET" && s.Compares
+		renews := s.Owner == a.Alias || s.Owner == "" && lengthens
 		if s.Key != a.Key || s.Before != "" || !s.Sure || !renews || f.calling(a.Client, s.T) || f.delayed(a.Client, s.Node, from, s.T) {
 			continue
 		}

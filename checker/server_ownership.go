@@ -85,7 +85,7 @@ func (o *ownershipChecker) mistookToken(s *facts.Touch) bool {
 	if len(writers) < 2 || o.creators[s.Client] && !slices.Contains(writers, s.Client) {
 		return false
 	}
-	return s.Scripted() || slices.ContainsFunc(o.facts.Acquisitions, func(a *facts.Acquisition) bool {
+	return s.Checks() || slices.ContainsFunc(o.facts.Acquisitions, func(a *facts.Acquisition) bool {
 		return a.Client == s.Client && a.Held() && a.InvokeIndex < s.Index && s.Index < a.DoneIndex
 	})
 }
@@ -149,7 +149,7 @@ func (o *ownershipChecker) foreign(s *facts.Touch) {
 // takesOver reports whether the script of an acquire replaces a token that nobody has written for a whole TTL,
 // in a key that outlasts its leases.
 func (o *ownershipChecker) takesOver(s *facts.Touch) bool {
-	return s.Scripted() && s.T-s.Written >= int64(o.facts.History.Header.TTL) && slices.ContainsFunc(o.facts.Acquisitions, func(a *facts.Acquisition) bool {
+	return s.Checks() && s.T-s.Written >= int64(o.facts.History.Header.TTL) && slices.ContainsFunc(o.facts.Acquisitions, func(a *facts.Acquisition) bool {
 		return a.Client == s.Client && a.InvokeIndex < s.Index && (a.Pending() || s.Index < a.DoneIndex)
 	})
 }

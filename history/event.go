@@ -316,9 +316,14 @@ type Server struct {
 	PTTL int64 `json:"pttl"`
 	// Value is the value of a fencing counter or other counter, which has no owner.
 	Value string `json:"value,omitempty"`
+	// Compares is true if the command compares the key's value before it writes, as DELEX with IFEQ does.
+	Compares bool `json:"compares,omitempty"`
 	// Contents has the values or scores in a small key, if the world was asked for them. They may be secret, and
 	// are never stored.
 	Contents string `json:"-"`
+	// Expiring has the fields of a hash whose TTL is PTTL, each quoted, if that is not the TTL of the key itself.
+	// It is never stored either.
+	Expiring string `json:"-"`
 }
 
 // Pseudo commands of the server trace.

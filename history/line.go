@@ -91,6 +91,7 @@ func (o *object) server(v *Server) {
 	o.textIfAny("owner", v.Owner)
 	o.number("pttl", v.PTTL)
 	o.textIfAny("value", v.Value)
+	o.trueIfSet("compares", v.Compares)
 	o.close()
 }
 

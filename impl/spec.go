@@ -44,6 +44,10 @@ const NeedClientTracking = "client-tracking"
 // NeedReplicas, in [Spec.Needs], requires a primary that tracks the progress of its replicas.
 const NeedReplicas = "replica-acks"
 
+// NeedDelex, in [Spec.Needs], requires the command DELEX of Redis 8.4. That depends on the version of a
+// server, so a run finds it out once its servers have started.
+const NeedDelex = "delex"
+
 // Spec describes a lock: its constructor, its abilities, and its author's claims. The checks
 // use it to interpret a history.
 type Spec struct {

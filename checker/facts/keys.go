@@ -46,8 +46,11 @@ func (s *Touch) Wrote() bool { return s.Client != "" && s.Owner != "" && s.Chang
 // Writes reports whether the command can have changed its key: it is neither a read nor an error.
 func (s *Touch) Writes() bool { return !IsError(s.Reply) && !slices.Contains(Reading, s.Cmd) }
 
-// Scripted reports whether the command runs a script, which can check and write at once.
+// Scripted reports whether the command runs a script.
 func (s *Touch) Scripted() bool { return strings.HasPrefix(s.Cmd, "EVAL") || s.Cmd == "FCALL" }
+
+// Checks reports whether the command can compare the key's value and write in one step.
+func (s *Touch) Checks() bool { return s.Scripted() || s.Compares }
 
 // Keys is the server trace, key by key: what was there before and after every
 // command. Counters, such as fences, have no owner and are left out.

@@ -154,7 +154,10 @@ type leaseTracker struct {
 
 // Reading lists the commands that cannot set an expiry, whatever PTTL they report: after a
 // node's clock jumps back, a GET shows a longer PTTL than before.
-var Reading = []string{"GET", "HGET", "HGETALL", "HEXISTS", "EXISTS", "PTTL", "TTL", "STRLEN", "TYPE", "WATCH"}
+var Reading = []string{
+	"GET", "HGET", "HGETALL", "HEXISTS", "EXISTS", "PTTL", "TTL", "STRLEN", "TYPE", "WATCH",
+	"MGET", "HMGET", "DIGEST", "HTTL", "HPTTL", "HEXPIRETIME", "HPEXPIRETIME",
+}
 
 // command processes a command of the holder's client. It is a renewal if the key then has the
 // acquisition's token and gained more than a twentieth of the TTL. The margin keeps a slow

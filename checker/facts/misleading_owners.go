@@ -34,7 +34,7 @@ func (s *Touch) createsRecord() bool { return s.Before == "" && strings.Contains
 //	8    c2's release script removes the token
 func (f *Facts) handedOver(a *Acquisition) bool {
 	return a.ReleaseIndex >= 0 && slices.ContainsFunc(f.Keys.Of(a.Client, a.ReleaseIndex, a.ReleaseDoneIndex), func(s *Touch) bool {
-		return s.Scripted() && s.Before != s.Owner && f.writtenFor(a, s)
+		return s.Checks() && s.Before != s.Owner && f.writtenFor(a, s)
 	})
 }
 

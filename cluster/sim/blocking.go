@@ -28,6 +28,9 @@ type waiter struct {
 	// For WAIT: the number of replicas that must acknowledge change.
 	replicas int
 	change   int64
+	// For WAITAOF: local is 1 if the node's own disk must have the write at wroteAt.
+	local   int
+	wroteAt time.Time
 }
 
 // blockingKeyTypes maps each blocking command to the type of key that it pops from.
@@ -174,7 +177,7 @@ func (n *node) answer(w *waiter, write func(peer *replyWriter)) {
 	s.peer.Flush()
 	p := outputChunk{to: s, b: slices.Clone(s.out.Bytes()), resumeInput: s.in.unread != ""}
 	s.out.Reset()
-	n.traceCalled(s, w.name, p.b)
+	n.traceCalled(s, w.name, w.args, p.b)
 	n.release(s)
 	if w.pendingStrike != nil {
 		switch w.pendingStrike.Deed {

@@ -19,6 +19,7 @@ func (n *node) hasListeners() bool {
 
 // changed reports a change to key under Redis's name for the event.
 func (n *node) changed(key, event string) {
+	n.isDirty = true
 	if !n.hasListeners() {
 		return
 	}
@@ -76,7 +77,8 @@ func (n *node) dispatch(peer *replyWriter, name string, args, keys []string) {
 	if name[0] == 'Z' {
 		run = func(peer *replyWriter, args []string) { n.zset(peer, name, args) }
 	}
-	if !n.hasListeners() || commandSpecs[name].flags&write == 0 {
+	if writes := commandSpecs[name].flags&write != 0; !writes || !n.hasListeners() {
+		n.isDirty = n.isDirty || writes // only a comparison would show that it changes nothing
 		run(peer, args)
 		return
 	}

@@ -17,6 +17,11 @@ import (
 //go:embed command.resp3.gz
 var recorded []byte
 
+// recordedNewer is the same for the simulated commands of newer servers, so that a client can detect them.
+//
+//go:embed command_newer.resp3.gz
+var recordedNewer []byte
+
 // commandInfo is the recorded reply for one command, in both protocols.
 type commandInfo struct {
 	name         string
@@ -24,7 +29,11 @@ type commandInfo struct {
 }
 
 var commandInfos = sync.OnceValue(func() []commandInfo {
-	packed, err := gzip.NewReader(bytes.NewReader(recorded))
+	return append(unpackCommands(recorded), unpackCommands(recordedNewer)...)
+})
+
+func unpackCommands(reply []byte) []commandInfo {
+	packed, err := gzip.NewReader(bytes.NewReader(reply))
 	if err != nil {
 		panic(err) // the data is embedded
 	}
@@ -42,7 +51,7 @@ var commandInfos = sync.OnceValue(func() []commandInfo {
 		all = append(all, one)
 	}
 	return all
-})
+}
 
 // inResp2 converts the first RESP3 value in s to RESP2, and returns it and the rest of s.
 func inResp2(s string) (value, rest string) {

@@ -94,6 +94,8 @@ func ownHandler(name string) handler {
 		return (*node).xread
 	case "WAIT":
 		return (*node).waitForReplicas
+	case "WAITAOF":
+		return (*node).waitForDisks
 	case "MULTI":
 		return (*node).multi
 	case "DISCARD":
@@ -134,6 +136,10 @@ func (c commandSpec) keys(name string, args []string) []string {
 	}
 	if name == "XREAD" || name == "XREADGROUP" {
 		return streamReadKeys(args)
+	}
+	if name == "MSETEX" && len(args) > 1 {
+		pairs, _ := pairsOfMSetEx(args) // an invalid request names no key
+		return commandSpec{first: 1, last: -1, step: 2}.keys("MSET", append(args[:1:1], pairs...))
 	}
 	if at := numKeysIndex(name); at > 0 && len(args) > at {
 		keys := args[1:at:at]
@@ -208,7 +214,6 @@ func (n *node) eval(peer *replyWriter, args []string, _ bool) {
 		n.scripts[s.sha] = s
 	}
 	n.wrote, n.allowOOM = false, s.flags.has(allowOOM)
-	n.detectFallback(s.source, keys, argv)
 	n.runScript(peer, s, keys, argv, readOnly)
 	n.use(n.session.db) // undo any SELECT by the script
 }

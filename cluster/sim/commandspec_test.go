@@ -5,6 +5,8 @@ package sim
 import (
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // TestShapesAreRedis compares the command tables with COMMAND on a real server.
@@ -34,6 +36,13 @@ func TestShapesAreRedis(t *testing.T) {
 		for _, sub := range info[9].([]any) {
 			reportedSub++
 			compare(sub.([]any), subcommands)
+		}
+	}
+	for _, version := range []string{needs.NewestRedis, needs.NewestValkey} {
+		conn := startServer(t, needs.Redis(t, version), epoch).dial(t)
+		for _, name := range newerCommandsOf(version) {
+			compare(conn.query(t, "COMMAND", "INFO", name).([]any)[0].([]any), commandSpecs)
+			reported++
 		}
 	}
 	if reported != len(commandSpecs) || reportedSub != len(subcommands) || reported < 200 {

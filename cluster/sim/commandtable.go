@@ -1,7 +1,8 @@
 package sim
 
-// commandSpecs are the commands of Redis 7.0.15, as COMMAND reports them; a test compares them with a
-// real server's. A command listed here that neither miniredis nor the node implements is not simulated.
+// commandSpecs are the commands of Redis 7.0.15 and some newer ones, as COMMAND reports them; a test compares
+// them with real servers. A command listed here that neither miniredis nor the node implements
+// is not simulated.
 var commandSpecs = map[string]commandSpec{
 	"ACL":                  {-2, 0, 0, 0, container},
 	"APPEND":               {3, 1, 1, 1, write | denyoom},
@@ -243,4 +244,23 @@ var commandSpecs = map[string]commandSpec{
 	"ZSCORE":               {3, 1, 1, 1, reads},
 	"ZUNION":               {-3, 0, 0, 0, reads},
 	"ZUNIONSTORE":          {-4, 1, 1, 1, write | denyoom},
+
+	// Of Redis 8.8, and DELIFEQ of Valkey 9.1:
+	"DELEX":        {-2, 1, 1, 1, write},
+	"DELIFEQ":      {3, 1, 1, 1, write},
+	"DIGEST":       {2, 1, 1, 1, reads},
+	"HEXPIRE":      {-6, 1, 1, 1, write},
+	"HEXPIREAT":    {-6, 1, 1, 1, write},
+	"HEXPIRETIME":  {-5, 1, 1, 1, reads},
+	"HGETDEL":      {-5, 1, 1, 1, write},
+	"HGETEX":       {-5, 1, 1, 1, write},
+	"HPERSIST":     {-5, 1, 1, 1, write},
+	"HPEXPIRE":     {-6, 1, 1, 1, write},
+	"HPEXPIREAT":   {-6, 1, 1, 1, write},
+	"HPEXPIRETIME": {-5, 1, 1, 1, reads},
+	"HPTTL":        {-5, 1, 1, 1, reads},
+	"HSETEX":       {-6, 1, 1, 1, write | denyoom},
+	"HTTL":         {-5, 1, 1, 1, reads},
+	"MSETEX":       {-4, 0, 0, 0, write | denyoom},
+	"WAITAOF":      {4, 0, 0, 0, 0},
 }

@@ -44,6 +44,9 @@ func (p *pair) gather(protocol string) *connGroup {
 		c.real, c.sim, c.heard = append(c.real, conn.(*net.TCPConn)), append(c.sim, s), append(c.heard, out)
 	}
 	for i := range members {
+		if protocol == "" { // the servers may differ in their versions
+			break
+		}
 		if d := c.do(i, "HELLO", protocol); d != "" {
 			p.t.Fatal(d)
 		}

@@ -24,7 +24,8 @@ func (w *World) Contents(keys ...string) (contents map[string]string, ok bool) {
 		}
 		for _, key := range names {
 			if s := n.stateOf(key); s.kind != "" {
-				contents[key] += fmt.Sprintf("%d %s %t\n%s\n", n.db.number, s.kind, s.deadline != 0, strings.Join(s.elements(), "\n"))
+				expires := s.deadline != 0 || len(s.hash) > 0 && len(s.fieldDeadlines) == len(s.hash)
+				contents[key] += fmt.Sprintf("%d %s %t\n%s\n", n.db.number, s.kind, expires, strings.Join(s.elements(), "\n"))
 				ok = ok && s.stream == nil
 			}
 		}

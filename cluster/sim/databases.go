@@ -20,6 +20,8 @@ type database struct {
 	streams   map[string]*stream
 	watchers  map[string][]*nodeSession
 	context   any // miniredis's state for a connection that has selected it
+	// fieldDeadlines has the deadlines of hash fields, by key and field. It is nil until there is one.
+	fieldDeadlines map[string]map[string]int64
 }
 
 // keyID names a key of a node.
@@ -129,6 +131,7 @@ func (n *node) empty() {
 func (n *node) drop(key string) {
 	n.remove(key)
 	n.touch(key)
+	n.isDirty = true
 	n.called = append(n.called, n.id(key))
 	n.written = append(n.written, n.id(key))
 }

@@ -27,11 +27,17 @@ type pair struct {
 	sess     *nodeSession
 	wall     time.Time
 	compared int
+	// tolerates, if not nil, reports whether two different replies count as equal.
+	tolerates func(args []string, real, simulated string) bool
 }
 
 func newPair(t *testing.T) *pair {
 	t.Helper()
-	real := startRedis(t, epoch)
+	return pairWith(t, startRedis(t, epoch))
+}
+
+func pairWith(t *testing.T, real *realRedis) *pair {
+	t.Helper()
 	w, err := New(Config{Topology: cluster.Single, Nodes: 1, Clients: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -66,7 +72,7 @@ func (p *pair) do(args ...string) string {
 	if strings.EqualFold(args[0], "EXEC") {
 		a, b = normaliseEach(queued, want), normaliseEach(queued, got.reply)
 	}
-	if got.end || a != b {
+	if got.end || a != b && (p.tolerates == nil || !p.tolerates(args, a, b)) {
 		return fmt.Sprintf("%q at %v:\n  Redis %q\n  sim   %q", args, p.wall.Sub(epoch), a, b)
 	}
 	return ""

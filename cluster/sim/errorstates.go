@@ -67,12 +67,13 @@ func (n *node) currentErrorState() int {
 // lookupCommand returns the spec of a request's command, and an error message if the request is invalid.
 func (n *node) lookupCommand(name string, args []string, nested bool) (c commandSpec, problem string) {
 	c, known := find(name, args)
-	if !known || name != "SET" && newerOption(name, args) != "" { // SET checks its own options
-		if what, later := needsNewerServer(name, args); later && !n.probed(what, args) {
-			return c, n.world.recordUnsimulated(what)
-		}
+	if problem = c.problem(known, args, nested); problem == "" {
+		return c, ""
 	}
-	return c, c.problem(known, args, nested)
+	if what := newerFeature(name, args); what != "" {
+		return c, n.world.recordUnsimulated(what)
+	}
+	return c, problem
 }
 
 // refusal returns the error with which the node rejects a client's command before running it, or "".

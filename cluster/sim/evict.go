@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 // Evict implements [cluster.Evicter]. The key is removed from every database that has it.
@@ -12,6 +13,7 @@ func (w *World) Evict(_ context.Context, name, key string) (found bool, err erro
 	if err != nil {
 		return false, err
 	}
+	key, _, _ = hashfields.Cut(key) // a server evicts whole keys
 	n.mu.Lock()
 	var lost []event
 	n.each(func() {
@@ -19,10 +21,8 @@ func (w *World) Evict(_ context.Context, name, key string) (found bool, err erro
 			return
 		}
 		found = true
-		if w.traced(key) {
-			ev := n.describe("", key)
-			ev.Cmd = history.Lostkeys
-			lost = append(lost, gone(event{Server: ev}))
+		for _, ev := range n.describeKey(history.Lostkeys, key) {
+			lost = append(lost, gone(ev))
 		}
 		n.drop(key)
 		n.invalidate(key)

@@ -18,12 +18,12 @@ var small = [][]string{
 	{"CLUSTER", "HELP"}, {"READONLY"}, {"READWRITE"}, {"ASKING"}, {"ROLE"}, {"SELECT", "15"}, {"SELECT", "16"}, {"SELECT", "-1"}, {"SELECT", "x"}, {"SELECT", "99999999999"},
 	{"WAIT", "0", "0"}, {"WAIT", "x", "0"}, {"WAIT", "0", "-1"}, {"ECHO", "a"}, {"PING"}, {"PING", "a"}, {"PING", "a", "b"},
 	{"CLIENT", "ID"}, {"CLIENT", "GETNAME"}, {"CLIENT", "SETNAME", "a b"}, {"CLIENT", "SETNAME", "é"}, {"CLIENT", "SETNAME", "me"}, {"CLIENT", "GETNAME"}, {"CLIENT", "SETNAME", ""},
-	{"CLIENT", "GETNAME"}, {"CLIENT", "SETINFO", "LIB-NAME", "x"}, {"CLIENT", "NO-TOUCH", "ON"}, {"CLIENT", "NO-EVICT", "on"}, {"CLIENT", "NO-EVICT", "x"}, {"CLIENT", "NO-EVICT"},
+	{"CLIENT", "GETNAME"}, {"CLIENT", "SETINFO", "LIB-NAME", "x"}, {"CLIENT", "NO-EVICT", "on"}, {"CLIENT", "NO-EVICT", "x"}, {"CLIENT", "NO-EVICT"},
 	{"CLIENT", "GETREDIR"}, {"CLIENT", "TRACKINGINFO"}, {"CLIENT", "TRACKING", "ON", "OPTIN", "NOLOOP"}, {"CLIENT", "CACHING", "YES"}, {"CLIENT", "TRACKINGINFO"}, {"CLIENT", "GETREDIR"},
 	{"CLIENT", "TRACKING", "OFF"}, {"CLIENT", "UNBLOCK", "999"}, {"CLIENT", "UNBLOCK", "x"}, {"CLIENT", "UNBLOCK", "1", "NOW"}, {"CLIENT", "MAINT_NOTIFICATIONS", "ON"}, {"CLIENT"},
 	{"AUTH", "x"}, {"AUTH", "default", "x"}, {"AUTH", "nobody", "x"}, {"AUTH", "a", "b", "c"},
 	{"CONFIG", "GET", "databases"}, {"CONFIG", "GET", "maxmemory-policy"}, {"CONFIG", "GET", "notify-*"}, {"CONFIG", "GET", "nosuch"}, {"CONFIG", "GET"}, {"CONFIG", "SET", "x"},
-	{"CONFIG", "RESETSTAT"}, {"CONFIG", "REWRITE"}, {"CONFIG", "NOSUCH", "x"}, {"COMMAND", "COUNT"}, {"COMMAND", "NOSUCH"}, {"SCRIPT", "KILL"}, {"SCRIPT", "LOAD", ""}, {"EVALSHA", sha(""), "0"}, {"SCRIPT", "NOSUCH"}, {"PUBSUB", "NOSUCH"},
+	{"CONFIG", "RESETSTAT"}, {"CONFIG", "REWRITE"}, {"CONFIG", "NOSUCH", "x"}, {"COMMAND", "NOSUCH"}, {"SCRIPT", "KILL"}, {"SCRIPT", "LOAD", ""}, {"EVALSHA", sha(""), "0"}, {"SCRIPT", "NOSUCH"}, {"PUBSUB", "NOSUCH"},
 	{"DEBUG", "SLEEP", "0"}, {"MODULE", "LOAD", "x"}, {"ACL", "WHOAMI"}, {"INFO", "nosuch"},
 	{"HELLO"}, {"HELLO", "x"}, {"HELLO", "4"}, {"HELLO", "3", "AUTH", "default", "x", "SETNAME", "me"}, {"HELLO", "3", "AUTH", "nobody", "x"}, {"HELLO", "2", "SETNAME"}, {"HELLO", "2", "SETNAME", "a b"},
 	{"MULTI"}, {"RESET"}, {"CLIENT", "GETNAME"}, {"EXEC"}, {"PING"},
@@ -134,7 +134,7 @@ func TestSettingsAreRedis(t *testing.T) {
 	}
 }
 
-// COMMAND describes each command as Redis does, in unspecified order.
+// COMMAND describes each command as Redis does, in unspecified order, and then those of newer servers.
 func TestCommandIsAsInRedis(t *testing.T) {
 	for _, protocol := range []string{"2", "3"} {
 		p := newPair(t)
@@ -151,9 +151,22 @@ func TestCommandIsAsInRedis(t *testing.T) {
 				slices.Sort(words)
 				return words
 			}
-			if got := p.sess.feed(string(encode(args))).reply; len(got) < 100 || !slices.Equal(parts(got), parts(want)) {
+			got := p.sess.feed(string(encode(args))).reply
+			if len(args) <= 2 {
+				got = withoutNewerCommands(got, protocol)
+			}
+			if len(got) < 100 || !slices.Equal(parts(got), parts(want)) {
 				t.Errorf("%q with RESP%s: %d bytes, in Redis %d", args, protocol, len(got), len(want))
 			}
 		}
 	}
+}
+
+func withoutNewerCommands(reply []byte, protocol string) []byte {
+	newer, suffix := unpackCommands(recordedNewer), ""
+	for _, c := range newer {
+		suffix += map[string]string{"2": c.resp2, "3": c.resp3}[protocol]
+	}
+	body := strings.TrimPrefix(string(reply), fmt.Sprintf("*%d", len(commandSpecs)))
+	return fmt.Appendf(nil, "*%d%s", len(commandSpecs)-len(newer), strings.TrimSuffix(body, suffix))
 }

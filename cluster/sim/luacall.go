@@ -173,8 +173,8 @@ func (m *luaMachine) aclCheckCmd(L *lua.LState) int {
 		return refuse(L, "Please specify at least one argument for this redis lib call")
 	}
 	if _, known := commandSpecs[strings.ToUpper(name)]; !ok || !known {
-		if newerCommands[strings.ToUpper(name)] {
-			m.Cannot(strings.ToUpper(name))
+		if what := newerFeature(strings.ToUpper(name), nil); what != "" {
+			m.Cannot(what)
 		}
 		return refuse(L, "Invalid command passed to redis.acl_check_cmd()")
 	}

@@ -3,6 +3,7 @@ package sim
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -31,18 +32,18 @@ type realRedis struct {
 	clock string // the file that libfaketime reads
 }
 
-const howToInstall = "apt-get install redis-server libfaketime"
-
-// startRedis starts a server on a loopback address and ends it with the test.
+// startRedis starts the version of Redis that a node models.
 func startRedis(t *testing.T, wall time.Time, options ...string) *realRedis {
 	t.Helper()
-	server, err := exec.LookPath("redis-server")
+	return startServer(t, needs.SystemRedis(t, redisVersion), wall, options...)
+}
+
+// startServer starts a server on a loopback address and ends it with the test.
+func startServer(t *testing.T, server string, wall time.Time, options ...string) *realRedis {
+	t.Helper()
 	preload := fakeTimeLibraries()
-	if err != nil || preload == "" {
-		needs.Met(t, fmt.Errorf("no redis-server or no libfaketime: %s", howToInstall))
-	}
-	if out, err := exec.Command(server, "--version").CombinedOutput(); err != nil || !bytes.Contains(out, []byte("v="+redisVersion)) {
-		t.Logf("the sim node is Redis %s, this machine has: %s", redisVersion, bytes.TrimSpace(out))
+	if preload == "" {
+		needs.Met(t, errors.New("no libfaketime: apt-get install libfaketime"))
 	}
 	r := &realRedis{clock: filepath.Join(t.TempDir(), "clock")}
 	r.setClock(t, wall)

@@ -24,6 +24,8 @@ type keyState struct {
 	set      []string
 	stream   *stream
 	deadline int64 // wall clock in ms; 0 without expiry
+	// fieldDeadlines has the deadlines of those fields of a hash that expire.
+	fieldDeadlines map[string]int64
 }
 
 // stateOf copies a key; its kind is empty when the key is absent.
@@ -35,7 +37,7 @@ func (n *node) stateOf(key string) keyState {
 	case "string":
 		s.str, _ = n.db.Get(key)
 	case "hash":
-		s.hash = n.hash(key)
+		s.hash, s.fieldDeadlines = n.hash(key), maps.Clone(n.db.fieldDeadlines[key])
 	case "zset":
 		set, _ := n.db.SortedSet(key)
 		s.zset = maps.Clone(set) // miniredis returns its own map
@@ -72,6 +74,9 @@ func (n *node) put(key string, s keyState) {
 		for f, v := range s.hash {
 			n.db.HSet(key, f, v)
 		}
+		for f, at := range s.fieldDeadlines {
+			n.setFieldDeadline(key, f, at)
+		}
 	case "zset":
 		for m, score := range s.zset {
 			_, _ = n.db.ZAdd(key, score, m)
@@ -107,7 +112,7 @@ func (n *node) restore(all map[keyID]keyState) {
 	n.putAll(all)
 }
 
-// hideOverdue removes a replica's expired keys for the duration of one command, and returns them.
+// hideOverdue removes a replica's expired keys and fields for the duration of one command, and returns them.
 // Clients must not see them, but they stay until the primary sends DEL: the replica's clock may be
 // ahead, or the primary may have extended them. DBSIZE still counts them.
 func (n *node) hideOverdue(command string) map[keyID]keyState {
@@ -119,15 +124,19 @@ func (n *node) hideOverdue(command string) map[keyID]keyState {
 		for k, at := range n.db.deadlines {
 			if at < now {
 				overdue[n.id(k)] = n.stateOf(k)
+				n.remove(k)
+			}
+		}
+		for k := range n.db.fieldDeadlines {
+			due := n.overdueFields(k, now)
+			if due != nil {
+				overdue[n.id(k)] = n.stateOf(k)
+			}
+			for _, field := range due {
+				n.removeField(k, field)
 			}
 		}
 	})
-	was := n.db
-	for id := range overdue {
-		n.use(id.db)
-		n.remove(id.name)
-	}
-	n.db = was
 	return overdue
 }
 
@@ -182,7 +191,7 @@ func (w *World) replicate(from *node, batch map[keyID]keyState, change int64) {
 		if to != from {
 			w.send(from, to, func() {
 				to.putAll(batch)
-				to.applied = change
+				to.applied, to.appliedAt = change, time.Now()
 				if to.disk != nil {
 					for id, s := range batch {
 						to.disk.write(time.Now(), id, s)
@@ -251,8 +260,8 @@ func (w *World) resync(from, to *node) {
 	w.send(from, to, func() {
 		to.restore(all)
 		to.disk.replace(all)
-		to.applied = change
-		w.acknowledge(to, change)
+		to.applied, to.appliedAt = change, time.Time{} // the copy is on disk
+		w.acknowledge(to, change, false)
 	})
 }
 
@@ -296,6 +305,7 @@ func (w *World) rejoin(n *node) {
 	}
 	primary.mu.Lock()
 	delete(primary.acks, n.name) // it may have lost what it had
+	delete(primary.diskAcks, n.name)
 	primary.mu.Unlock()
 	n.mu.Lock()
 	n.replica = true
@@ -327,7 +337,7 @@ func (w *World) Promote(_ context.Context, name string) error {
 		return cluster.Impossible("promote %s: the node is down", name)
 	}
 	if n.replica {
-		n.replica, n.change, n.acks = false, n.applied, map[string]int64{}
+		n.replica, n.change, n.acks, n.diskAcks = false, n.applied, map[string]int64{}, nil
 	}
 	n.arm()
 	trace := n.describeAllLocked(history.Promoted)

@@ -14,6 +14,8 @@ import (
 type replyWriter struct {
 	*server.Peer
 	w *bufio.Writer
+	// failures counts the errors that [fail] has written.
+	failures int
 }
 
 // newReplyWriter returns a replyWriter that writes to w. The buffer is small because w is in memory.

@@ -28,8 +28,9 @@ type nodeSession struct {
 	by        []uintptr // callers of the current or blocked request
 	tracking  tracking
 	declared  []string // keys of the current request
-	// probes are its recent attempts to use commands of a newer server.
-	probes []*probe
+	// wroteAt is the time of its latest write, and wroteChange the node's replication offset after that.
+	wroteAt     time.Time
+	wroteChange int64
 	// change is the node's replication offset at the session's latest reply.
 	change int64
 	// waits is the request that the node has yet to answer.

@@ -17,7 +17,10 @@ const (
 )
 
 // fail writes an error reply. It bypasses miniredis's method, which replaces invalid UTF-8.
-func fail(peer *replyWriter, msg string) { peer.WriteRaw("-" + singleLine(msg) + "\r\n") }
+func fail(peer *replyWriter, msg string) {
+	peer.failures++
+	peer.WriteRaw("-" + singleLine(msg) + "\r\n")
+}
 
 // integer reads a number as Redis does: no plus, no spaces, no leading zeros.
 func integer(s string) (int64, bool) {
@@ -48,12 +51,20 @@ func stringHandler(name string) dataHandler {
 		return (*node).getDel
 	case "MSET", "MSETNX":
 		return (*node).mSet
+	case "MSETEX":
+		return (*node).mSetEx
+	case "DELEX":
+		return (*node).delEx
+	case "DELIFEQ":
+		return (*node).delIfEq
+	case "DIGEST":
+		return (*node).digest
 	case "INCR", "DECR", "INCRBY", "DECRBY":
 		return (*node).incr
 	case "HINCRBY":
 		return (*node).hIncrBy
 	}
-	return nil
+	return fieldHandler(name)
 }
 
 // setOptions are the options of SET and GETEX.
@@ -61,6 +72,7 @@ type setOptions struct {
 	nx, xx, get, keep, persist bool
 	unit                       string // EX, PX, EXAT, PXAT or empty
 	expire                     string
+	condition                  condition
 }
 
 // parseSetOptions returns ok == false for a syntax error. The same unit may appear twice, and the last
@@ -78,15 +90,22 @@ func parseSetOptions(args []string, getEx bool) (o setOptions, ok bool) {
 			o.keep = true
 		case word == "PERSIST" && o.unit == "" && getEx:
 			o.persist = true
-		case (word == "EX" || word == "PX" || word == "EXAT" || word == "PXAT") &&
-			(o.unit == "" || o.unit == word) && !o.keep && !o.persist && i+1 < len(args):
+		case isExpiryUnit(word) && (o.unit == "" || o.unit == word) && !o.keep && !o.persist && i+1 < len(args):
 			i++
 			o.unit, o.expire = word, args[i]
+		case isCondition(word) && o.admits(word) && !getEx && i+1 < len(args):
+			i++
+			o.condition = condition{word, args[i]}
 		default:
 			return o, false
 		}
 	}
 	return o, true
+}
+
+// admits reports whether a condition may follow the options so far.
+func (o setOptions) admits(word string) bool {
+	return !o.nx && !o.xx && (o.condition.word == "" || o.condition.word == word)
 }
 
 // deadline converts an expiry to wall-clock milliseconds, or returns an error message.
@@ -130,6 +149,7 @@ func (n *node) remove(key string) {
 	}
 	n.db.Del(key)
 	delete(n.db.deadlines, key)
+	delete(n.db.fieldDeadlines, key)
 }
 
 // load gets a string. If the key has another type, it writes an error reply and ok is false.
@@ -192,10 +212,6 @@ func (n *node) set(peer *replyWriter, args []string) {
 	key, value := args[1], args[2]
 	o, ok := parseSetOptions(args[3:], false)
 	if !ok {
-		if what, later := needsNewerServer("SET", args); later && !n.probed(what, args) {
-			n.unsimulated(peer, what)
-			return
-		}
 		fail(peer, errSyntax)
 		return
 	}
@@ -221,6 +237,9 @@ func (n *node) set(peer *replyWriter, args []string) {
 			}
 			return
 		}
+	}
+	if o.condition.word != "" && !n.allowsSet(peer, key, o) {
+		return
 	}
 	if o.keep {
 		deadline = n.db.deadlines[key]
@@ -368,8 +387,7 @@ func (n *node) hIncrBy(peer *replyWriter, args []string) {
 		return
 	}
 	old := int64(0)
-	value := n.db.HGet(key, field)
-	if value != "" || n.hasField(key, field) {
+	if value := n.db.HGet(key, field); value != "" || n.hasField(key, field) {
 		if old, ok = integer(value); !ok {
 			fail(peer, "ERR hash value is not an integer")
 			return
@@ -386,6 +404,9 @@ func (n *node) hIncrBy(peer *replyWriter, args []string) {
 }
 
 func (n *node) hasField(key, field string) bool {
+	if n.db.HGet(key, field) != "" {
+		return true
+	}
 	fields, err := n.db.HKeys(key)
 	return err == nil && slices.Contains(fields, field)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
 // traced reports whether the server trace includes a key.
@@ -20,6 +21,34 @@ func (w *World) traced(key string) bool {
 type event struct {
 	history.Server
 	by []uintptr
+}
+
+// traceCalled adds the state of a command's keys after the command to the trace.
+func (n *node) traceCalled(s *nodeSession, name string, args []string, reply []byte) {
+	was := n.db
+	_, compares := resp.Comparand(name, args)
+	add := func(ev history.Server) {
+		ev.Cmd, ev.Client, ev.Reply, ev.Compares = name, s.client, resp.Summary(reply), compares
+		n.trace = append(n.trace, event{ev, s.by})
+	}
+	if !strings.HasPrefix(name, "EVAL") {
+		n.calls = append(n.calls[:0], args)
+	}
+	for _, id := range distinct(n.called) {
+		n.use(id.db)
+		parts, hasParts := n.describeParts(s.client, id.name, n.calls)
+		switch {
+		case hasParts:
+			for _, ev := range parts {
+				add(ev)
+			}
+		case n.world.traced(id.name):
+			add(n.describe(s.client, id.name))
+		default:
+			n.world.untraced(s.client, id.name)
+		}
+	}
+	n.db = was
 }
 
 // describe returns an event with the current state of a key.
@@ -85,12 +114,14 @@ func (n *node) trackCounters(name string, args, keys []string) {
 			continue
 		}
 		// SET NX cannot overwrite a counter.
-		over := name == "SET" && !slices.ContainsFunc(args[3:], isNX) || name == "SETEX" || name == "PSETEX" || name == "GETSET" || name == "MSET"
+		over := name == "SET" && !slices.ContainsFunc(args[3:], isNX) || slices.Contains(overwriting, name)
 		if over || !n.db.Exists(key) {
 			delete(n.world.counted, n.id(key))
 		}
 	}
 }
+
+var overwriting = []string{"SETEX", "PSETEX", "GETSET", "MSET", "MSETEX"}
 
 func isNX(option string) bool { return strings.EqualFold(option, "NX") }
 
@@ -230,11 +261,7 @@ func (n *node) describeAllLocked(cmd string) []event {
 	var out []event
 	n.each(func() {
 		for _, k := range n.db.Keys() { // sorted
-			if n.world.traced(k) {
-				ev := n.describe("", k)
-				ev.Cmd = cmd
-				out = append(out, event{Server: ev})
-			}
+			out = append(out, n.describeKey(cmd, k)...)
 		}
 	})
 	return out

@@ -32,32 +32,32 @@ func (n *node) waitForReplicas(peer *replyWriter, args []string, _ bool) {
 		return
 	}
 	w := &waiter{s: n.session, name: "WAIT", args: args, until: until, replicas: int(replicas), change: n.session.change}
-	if n.session.executing || n.replicasWith(w.change) >= w.replicas {
-		peer.WriteInt(n.replicasWith(w.change))
+	if n.session.executing || w.isSatisfied() {
+		w.writeFinalReply(peer)
 		return
 	}
 	n.hold(w)
 	for _, other := range n.world.nodes {
 		if other != n {
-			n.world.send(n, other, func() { n.world.acknowledge(other, other.applied) })
+			n.world.send(n, other, func() { n.world.acknowledge(other, other.applied, false) })
 		}
 	}
 }
 
-// replicasWith returns the number of running replicas that have acknowledged a change.
-func (n *node) replicasWith(change int64) int {
+// replicasWith returns the number of running replicas that have acknowledged a change, given their offsets.
+func (n *node) replicasWith(offsets map[string]int64, change int64) int {
 	count := 0
 	for _, other := range n.world.nodes {
-		if at, known := n.acks[other.name]; known && at >= change && !other.down.Load() {
+		if _, known := n.acks[other.name]; known && offsets[other.name] >= change && !other.down.Load() {
 			count++
 		}
 	}
 	return count
 }
 
-// acknowledge sends a replica's offset to the primary. The caller must hold the replica's lock;
-// acknowledge takes only the world's.
-func (w *World) acknowledge(replica *node, change int64) {
+// acknowledge sends a replica's offset to the primary, and whether that much is on its disk. It takes only
+// the world's lock.
+func (w *World) acknowledge(replica *node, change int64, isOnDisk bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	primary := w.primary
@@ -74,18 +74,32 @@ func (w *World) acknowledge(replica *node, change int64) {
 		lost := l.cut != "" || l.cuts != cuts || w.primary != primary
 		w.mu.Unlock()
 		if !lost {
-			primary.arrive(func() { primary.acknowledged(replica.name, change) })
+			primary.arrive(func() { primary.acknowledged(replica.name, change, isOnDisk) })
 		}
 	})
 }
 
-// acknowledged records a replica's offset and answers the WAIT requests that are now satisfied.
-func (n *node) acknowledged(replica string, change int64) {
+// acknowledged records a replica's offset.
+func (n *node) acknowledged(replica string, change int64, isOnDisk bool) {
+	n.updateWaiters(func() {
+		n.acks[replica] = max(n.acks[replica], change)
+		if !isOnDisk {
+			return
+		}
+		if n.diskAcks == nil {
+			n.diskAcks = map[string]int64{}
+		}
+		n.diskAcks[replica] = max(n.diskAcks[replica], change)
+	})
+}
+
+// updateWaiters makes a change, and answers the WAIT and WAITAOF requests that are then satisfied.
+func (n *node) updateWaiters(change func()) {
 	n.mu.Lock()
 	n.trace = n.trace[:0]
-	n.acks[replica] = max(n.acks[replica], change)
+	change()
 	for _, w := range slices.Clone(n.waiting) {
-		if w.name == "WAIT" && n.replicasWith(w.change) >= w.replicas {
+		if w.isSatisfied() {
 			n.answer(w, w.writeFinalReply)
 		}
 	}
@@ -94,12 +108,29 @@ func (n *node) acknowledged(replica string, change int64) {
 	n.deliver(nil, output)
 }
 
-// writeFinalReply writes the reply to a request that stops waiting without an element: the number of
-// replicas for WAIT, and null for a blocking pop or read.
-func (w *waiter) writeFinalReply(peer *replyWriter) {
-	if w.name != "WAIT" {
-		writeNullArray(peer)
-		return
+// isSatisfied reports whether a request is a WAIT or a WAITAOF that need not wait.
+func (w *waiter) isSatisfied() bool {
+	n := w.s.node
+	switch w.name {
+	case "WAIT":
+		return n.replicasWith(n.acks, w.change) >= w.replicas
+	case "WAITAOF":
+		return w.localDisks() >= w.local && n.replicasWith(n.diskAcks, w.change) >= w.replicas
 	}
-	peer.WriteInt(w.s.node.replicasWith(w.change))
+	return false
+}
+
+// writeFinalReply writes the reply to a request that stops waiting without an element: the number of
+// replicas for WAIT, of disks for WAITAOF, and null for a blocking pop or read.
+func (w *waiter) writeFinalReply(peer *replyWriter) {
+	switch n := w.s.node; w.name {
+	case "WAIT":
+		peer.WriteInt(n.replicasWith(n.acks, w.change))
+	case "WAITAOF":
+		peer.WriteLen(2)
+		peer.WriteInt(w.localDisks())
+		peer.WriteInt(n.replicasWith(n.diskAcks, w.change))
+	default:
+		writeNullArray(peer)
+	}
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 	"github.com/holdfast-io/holdfast/internal/servers/redisclient"
 )
 
@@ -92,19 +93,20 @@ type World struct {
 	streams map[cluster.Link]*replicationStream
 	conns   []*conn // in the order in which they were opened
 	// halfOpen are connections that have ended without their node knowing.
-	halfOpen     []*conn
-	primary      *node
-	strikes      []*cluster.Strike
-	aliases      map[string]string
-	tokens       map[string]int
-	counted      map[keyID]bool // keys whose number was incremented, not set
-	keyNames     cluster.KeyNames
-	hashes       cluster.Hashes
-	subscribed   atomic.Bool // a client has subscribed to a channel
-	untracedKeys []string    // keys used by clients that the trace omits
-	unknown      []string    // unsimulated features that clients requested
-	withFallback []string    // those for which the lock has a fallback
-	closed       bool
+	halfOpen      []*conn
+	primary       *node
+	strikes       []*cluster.Strike
+	aliases       map[string]string
+	tokens        map[string]int
+	counted       map[keyID]bool // keys whose number was incremented, not set
+	keyNames      cluster.KeyNames
+	hashes        cluster.Hashes
+	fields        hashfields.Tracker
+	expiresFields atomic.Bool // a field of a hash has had a TTL
+	subscribed    atomic.Bool // a client has subscribed to a channel
+	untracedKeys  []string    // keys used by clients that the trace omits
+	unknown       []string    // unsimulated features that clients requested
+	closed        bool
 	// emitting holds, by node, the events of its latest command that the run has not received yet.
 	emitting map[string]*[]event
 }
@@ -135,6 +137,7 @@ func New(cfg Config) (*World, error) {
 		aliases: map[string]string{}, tokens: map[string]int{}, counted: map[keyID]bool{},
 		emitting: map[string]*[]event{},
 	}
+	w.fields.Traces, w.fields.LockKeys = w.traced, cfg.LockKeys
 	var servers []string
 	if cfg.Backend == nil {
 		servers = w.addNodes()

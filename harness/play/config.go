@@ -257,7 +257,7 @@ func (c Config) Missing(topologies []cluster.Topology, have []cluster.Ability) s
 		words = append(words, string(a))
 	}
 	for _, need := range c.Lock.Needs {
-		if !slices.Contains(have, cluster.Ability(need)) {
+		if need != impl.NeedDelex && !slices.Contains(have, cluster.Ability(need)) {
 			words = append(words, need+", which the lock needs")
 		}
 	}

@@ -134,6 +134,9 @@ func NewRun(c Config, clock func() int64, store Store, failed func(error)) *Run 
 
 // Play executes the phases of the run on a stage, and closes the stage.
 func (r *Run) Play(ctx context.Context, s Stage) *Result {
+	if why := outdatedServer(r.Lock, r.Header.Versions); why != "" {
+		return &Result{Skipped: why, Err: s.Close()}
+	}
 	r.stage = s
 	r.Recorder.SetHeader(r.Header)
 	r.driver = nemesis.NewDriver(r.Plan(), s, r.TTL, r.record)

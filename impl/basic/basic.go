@@ -61,6 +61,8 @@ type Lock struct {
 	fence  string // key of the fence counter, empty without fences
 	// replicas that must have a grant before it counts; 0 waits for none.
 	replicas int
+	// usesDelex: the key is deleted with DELEX, not with a script.
+	usesDelex bool
 }
 
 // New builds the lock on the environment's first node. It fails only if [impl.Env.Check]
@@ -81,6 +83,16 @@ func NewFenced(env impl.Env) (impl.Lock, error) {
 		return nil, err
 	}
 	l.fence = "fence:" + env.Name
+	return l, nil
+}
+
+// NewWithDelex is like New, but releases with DELEX IFEQ, as the Redis documentation has it since Redis 8.4.
+func NewWithDelex(env impl.Env) (impl.Lock, error) {
+	l, err := build(env)
+	if err != nil {
+		return nil, err
+	}
+	l.usesDelex = true
 	return l, nil
 }
 
@@ -164,6 +176,9 @@ func (s *lease) Release(ctx context.Context) error {
 }
 
 func (l *Lock) delete(ctx context.Context) (int64, error) {
+	if l.usesDelex {
+		return l.client.Do(ctx, "DELEX", l.key, "IFEQ", l.id).Int64()
+	}
 	return deleteIfMine.Run(ctx, l.client, []string{l.key}, l.id).Int64()
 }
 

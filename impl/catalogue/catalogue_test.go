@@ -60,6 +60,9 @@ func TestEntries(t *testing.T) {
 		if e.Store != "" {
 			continue // on servers of its own: impl/baselines
 		}
+		if slices.Contains(e.Needs, impl.NeedDelex) {
+			continue // miniredis lacks that command: TestDelexLocks in package campaign
+		}
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/fair"
 	"github.com/holdfast-io/holdfast/impl/pubsub"
+	"github.com/holdfast-io/holdfast/impl/redlock"
 	"github.com/holdfast-io/holdfast/impl/rwlock"
 	"github.com/holdfast-io/holdfast/impl/semaphore"
 	"github.com/holdfast-io/holdfast/impl/signal"
@@ -12,10 +13,12 @@ import (
 )
 
 // Advanced returns the locks that are more than a mutex, queue for one, or need more
-// than one server.
+// than a plain server.
 func Advanced() []impl.Spec {
 	return []impl.Spec{
 		fairEntry(), rwEntry(), semaphoreEntry(), clientTimeEntry(), waitEntry(), transactionEntry(), signalEntry(), pubsubEntry(),
+		withDelex(Basic(), basic.NewWithDelex, "SET NX PX, and DELEX IFEQ to release, as the Redis documentation has it today"),
+		withDelex(Redlock(), redlock.NewWithDelex, "redlock that releases its votes with DELEX IFEQ"),
 	}
 }
 
@@ -100,6 +103,14 @@ func waitEntry() impl.Spec {
 		e.New = basic.NewWaiting
 		e.Needs = []string{impl.NeedReplicas}
 		e.Weaknesses = append(e.Weaknesses, "the promoted replica may not be the one that acknowledged the grant (failover-lagging-replica)")
+	})
+}
+
+func withDelex(twin impl.Spec, build impl.New, about string) impl.Spec {
+	return twin.Variant(twin.Name+"+delex", func(e *impl.Spec) {
+		e.About, e.New = about, build
+		e.Needs = []string{impl.NeedDelex}
+		e.Promises.NeverDeletesAnothers = "yes"
 	})
 }
 

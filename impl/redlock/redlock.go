@@ -66,6 +66,7 @@ type Lock struct {
 	timeout     time.Duration // of one call to one node
 	fence       string        // key of the fence counters, empty without fences
 	hasValidity bool          // leases implement impl.Validity, with an allowance of Drift
+	usesDelex   bool          // votes are deleted with DELEX, not with a script
 }
 
 type node struct {
@@ -107,6 +108,16 @@ func NewWithValidity(env impl.Env) (impl.Lock, error) {
 		return nil, err
 	}
 	l.hasValidity = true
+	return l, nil
+}
+
+// NewWithDelex is like New, but releases with DELEX IFEQ, as the Redis documentation has it since Redis 8.4.
+func NewWithDelex(env impl.Env) (impl.Lock, error) {
+	l, err := build(env)
+	if err != nil {
+		return nil, err
+	}
+	l.usesDelex = true
 	return l, nil
 }
 
@@ -262,7 +273,11 @@ func (l *Lock) usable() time.Duration {
 func (l *Lock) releaseOn(ctx context.Context, nodes []node) {
 	for _, n := range nodes {
 		ctx, cancel := l.call(ctx)
-		_ = deleteIfMine.Run(ctx, n.client, []string{l.key}, l.id).Err()
+		if l.usesDelex {
+			_ = n.client.Do(ctx, "DELEX", l.key, "IFEQ", l.id).Err()
+		} else {
+			_ = deleteIfMine.Run(ctx, n.client, []string{l.key}, l.id).Err()
+		}
 		cancel()
 	}
 }

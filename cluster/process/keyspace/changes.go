@@ -164,7 +164,7 @@ var (
 		"RESTORE": orError, "RESTORE-ASKING": orError,
 		"SETNX": counts, "MSETNX": counts, "RENAMENX": counts, "COPY": counts, "MOVE": counts,
 		"EXPIRE": counts, "PEXPIRE": counts, "EXPIREAT": counts, "PEXPIREAT": counts, "PERSIST": counts,
-		"DELEX": counts, "DELIFEQ": counts,
+		"DELEX": counts, "DELIFEQ": counts, "MSETEX": counts, "HSETEX": counts,
 	}
 )
 

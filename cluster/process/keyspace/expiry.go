@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 // expiryUnits maps a command to the option of SET that has the same time format.
@@ -19,23 +21,25 @@ func (c *change) until() (at int64, keeps bool) {
 		return expiry(option, c.Args[2], c.Shown), false
 	}
 	first := 3 // after the value
-	if c.Name == "GETEX" || c.Name == "INCREX" || strings.HasPrefix(c.Name, "H") {
+	if c.Name == "GETEX" || c.Name == "INCREX" {
 		first = 2
 	} else if c.Name == "MSETEX" {
 		first = 2 + 2*len(countedKeys(c.Command, 1))
 	}
-	for i := first; i < len(c.Args); i++ {
-		switch option := strings.ToUpper(c.Args[i]); option {
+	options := c.Args[min(first, len(c.Args)):]
+	if strings.HasPrefix(c.Name, "H") {
+		options = hashfields.Parse(c.Name, c.Args).Options
+	}
+	for i := 0; i < len(options); i++ {
+		switch option := strings.ToUpper(options[i]); option {
 		case "EX", "PX", "EXAT", "PXAT":
-			if i+1 < len(c.Args) {
-				return expiry(option, c.Args[i+1], c.Shown), false
+			if i+1 < len(options) {
+				return expiry(option, options[i+1], c.Shown), false
 			}
 		case "IFEQ", "IFNE", "IFDEQ", "IFDNE":
 			i++ // skip the comparison value
 		case "KEEPTTL":
 			return 0, true
-		case "FIELDS":
-			return 0, false
 		}
 	}
 	return 0, false

@@ -1,9 +1,9 @@
 package keyspace
 
 import (
-	"slices"
-	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 func setFields(k *Key, c *change) {
@@ -27,11 +27,7 @@ func incrementField(k *Key, c *change) {
 }
 
 func deleteFields(k *Key, c *change) {
-	names := c.Args[2:]
-	if c.Name == "HGETDEL" {
-		names = fieldsAfter(c.Args, 1)
-	}
-	for _, name := range names {
+	for _, name := range hashfields.Parse(c.Name, c.Args).Fields {
 		delete(k.Fields, name)
 		delete(k.due, name)
 	}
@@ -40,11 +36,11 @@ func deleteFields(k *Key, c *change) {
 // setFieldsUntil applies HSETEX, which sets all of its fields or none.
 func setFieldsUntil(k *Key, c *change) {
 	until, keeps := c.until()
-	names := fieldsAfter(c.Args, 2)
-	for i, name := range names {
-		k.Fields[name] = c.Args[len(c.Args)-2*(len(names)-i)+1]
+	call := hashfields.Parse(c.Name, c.Args)
+	for i, name := range call.Fields {
+		k.Fields[name] = call.Values[i]
 		if !keeps {
-			k.setFieldExpiry(name, until)
+			k.expireField(name, until, c.Shown)
 		}
 	}
 }
@@ -52,22 +48,29 @@ func setFieldsUntil(k *Key, c *change) {
 // expireFields applies the commands that change the TTL of fields.
 func expireFields(k *Key, c *change) {
 	until, _ := c.until()
-	is := func(word string) bool { return len(c.Args) > 3 && strings.EqualFold(c.Args[3], word) }
-	for _, name := range fieldsAfter(c.Args, 1) {
+	call := hashfields.Parse(c.Name, c.Args)
+	is := call.Has
+	for _, name := range call.Fields {
 		_, there := k.Fields[name]
 		had, has := k.due[name]
 		if !there || is("NX") && has || is("XX") && !has || is("GT") && (!has || until <= had) || is("LT") && has && until >= had {
 			continue
 		}
-		k.setFieldExpiry(name, until)
-		if until != 0 && until <= c.Shown.UnixMilli() {
-			delete(k.Fields, name) // at once
-		}
+		k.expireField(name, until, c.Shown)
 	}
 }
 
-// setFieldExpiry sets a field's expiry time; 0 means none.
-func (k *Key) setFieldExpiry(field string, at int64) {
+// expireField sets a field's expiry time. One that is not in the future deletes the field.
+func (k *Key) expireField(field string, at int64, now time.Time) {
+	if at != 0 && at <= now.UnixMilli() {
+		delete(k.Fields, field)
+		at = 0
+	}
+	k.SetFieldExpiry(field, at)
+}
+
+// SetFieldExpiry sets a field's expiry time; 0 means none.
+func (k *Key) SetFieldExpiry(field string, at int64) {
 	if at == 0 {
 		delete(k.due, field)
 		return
@@ -89,16 +92,6 @@ func (k *Key) Lapse(now time.Time) {
 	}
 }
 
-// fieldsAfter returns the field names that follow "FIELDS numfields" in the newer hash commands. step is
-// the distance between names.
-func fieldsAfter(args []string, step int) []string {
-	at := slices.IndexFunc(args, func(a string) bool { return strings.EqualFold(a, "FIELDS") })
-	if at < 0 || at+2 > len(args) {
-		return nil
-	}
-	var names []string
-	for i := at + 2; i < len(args); i += step {
-		names = append(names, args[i])
-	}
-	return names
-}
+// FieldExpiries returns the expiry times of the fields that have one, in the unit of [Key.Expire]. The caller must
+// not change the map.
+func (k *Key) FieldExpiries() map[string]int64 { return k.due }

@@ -35,6 +35,7 @@ func setMany(c *change) {
 // setManyUntil applies MSETEX, whose keys share one expiry.
 func setManyUntil(c *change) {
 	until, keeps := c.until()
+	c.answer(c.did("set", c.id(2)))
 	for i := range countedKeys(c.Command, 1) {
 		id := c.id(2 + 2*i)
 		if !c.did("set", id) {

@@ -47,6 +47,8 @@ type Lock struct {
 	fence  string
 
 	replicas int
+
+	usesDelex bool
 	mutant
 }
 
@@ -120,6 +122,9 @@ func (s *lease) Release(ctx context.Context) error {
 }
 
 func (l *Lock) twinDelete(ctx context.Context) (int64, error) {
+	if l.usesDelex {
+		return l.client.Do(ctx, "DELEX", l.key, "IFEQ", l.id).Int64()
+	}
 	return deleteIfMine.Run(ctx, l.client, []string{l.key}, l.id).Int64()
 }
 

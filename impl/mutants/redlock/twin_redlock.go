@@ -51,6 +51,7 @@ type Lock struct {
 	timeout     time.Duration
 	fence       string
 	hasValidity bool
+	usesDelex   bool
 	mutant
 }
 
@@ -172,7 +173,11 @@ func (l *Lock) usable() time.Duration {
 func (l *Lock) twinReleaseOn(ctx context.Context, nodes []node) {
 	for _, n := range nodes {
 		ctx, cancel := l.call(ctx)
-		_ = deleteIfMine.Run(ctx, n.client, []string{l.key}, l.id).Err()
+		if l.usesDelex {
+			_ = n.client.Do(ctx, "DELEX", l.key, "IFEQ", l.id).Err()
+		} else {
+			_ = deleteIfMine.Run(ctx, n.client, []string{l.key}, l.id).Err()
+		}
 		cancel()
 	}
 }

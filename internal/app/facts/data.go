@@ -149,7 +149,7 @@ func (f *Facts) usesOfAccesses() []Use {
 		previous := cmp.Or(latest[a.Location], &trace.Access{PTTL: trace.Missing})
 		latest[a.Location] = a
 		reads := a.Verb.Has(trace.Read)
-		uses[i] = Use{Event: a.Event, Reads: reads, Writes: !reads, Conditional: a.Exclusive}
+		uses[i] = Use{Event: a.Event, Reads: reads, Writes: !reads, Conditional: a.IsConditional()}
 		isRefused := a.ByWorker() && (f.ChangesNothing(a.Event) || (a.Exclusive && f.Events[a.Event].Got(trace.False)))
 		keepsValue := a.Verb == trace.Expire && a.Exists() // as when a framework touches a session
 		if isRefused || keepsValue {

@@ -120,11 +120,12 @@ func (f *Facts) repeatsInVain(event int, h *Hold) bool {
 	return isRepeat && again.Reply != first.Reply
 }
 
-// presentsToken reports whether a script gets a value with which a hold was acquired. A value that the script's
+// presentsToken reports whether a script or a comparison gets a value with which a hold was acquired. A value that its
 // worker has used in its own attempts does not identify the hold.
 func (f *Facts) presentsToken(request int, h *Hold) bool {
 	script, acquire := &f.Events[request], &f.Events[h.Acquire]
-	return script.Does(trace.Script) && slices.ContainsFunc(script.Arguments, func(value trace.Hash) bool {
+	checks := script.Does(trace.Script | trace.Compare)
+	return checks && slices.ContainsFunc(script.Arguments, func(value trace.Hash) bool {
 		return slices.Contains(acquire.Arguments, value) && !f.Any(func(e *trace.Event) bool {
 			return e.Worker == script.Worker && e.Shape == acquire.Shape && slices.Contains(e.Arguments, value)
 		})

@@ -66,7 +66,7 @@ func (f *Facts) ChangesNothing(event int) bool {
 	if e.Kind.IsSQL() {
 		return e.Write && e.Got(trace.Unchanged)
 	}
-	return e.Does(trace.Claim|trace.Take|trace.Delete) && e.Got(trace.False)
+	return e.Does(trace.Claim|trace.Take|trace.Delete|trace.Compare) && e.Got(trace.False)
 }
 
 // Beats reports whether a conditional write has had its effect, and the same write of another worker has not.

@@ -161,7 +161,7 @@ func (f *Facts) missedHeartbeats(h *Hold) (patterns []string) {
 //	holder        acquire
 //	rival    GET           SET
 func (f *Facts) wasExamined(h *Hold) bool {
-	if f.Events[h.End].Does(trace.Script | trace.SortedSet) {
+	if f.Events[h.End].Does(trace.Script | trace.Compare | trace.SortedSet) {
 		return true
 	}
 	look := neighbor(f.Trace, h.End, h.Key.Name, -1)

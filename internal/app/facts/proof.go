@@ -64,7 +64,7 @@ func (p *Profile) HasLikelyLock() bool {
 // learn adds what a hold and the workers that it has refused show.
 func (p *Proof) learn(f *Facts, h *Hold) {
 	isReleased := h.Ending == Released || h.Ending == HandedBack
-	p.Scripted = p.Scripted || (isReleased && h.Token != "" && f.Events[h.End].Does(trace.Script))
+	p.Scripted = p.Scripted || (isReleased && h.Token != "" && f.Events[h.End].Does(trace.Script|trace.Compare))
 	switch {
 	case h.Ending == TakenOver:
 	case f.fillsCache(h): // a cache hit also saves some work, so what a rival leaves out proves nothing

@@ -121,7 +121,7 @@ func (l *Learner) countChanges(f *Facts) {
 		if u == nil || !existed {
 			continue
 		}
-		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script)
+		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script|trace.Compare)
 		if isPlainWrite && a.PTTL == trace.Persistent {
 			u.changed = true
 			u.passed = u.passed || f.isFromOtherProgram(a)
@@ -145,7 +145,8 @@ func (l *Learner) countConsultations(f *Facts) {
 			continue
 		}
 		e := &f.Events[a.Event]
-		isBlind := a.Verb.Has(trace.Delete) || (a.Verb.Has(trace.Set) && e.Does(trace.Idempotent))
+		isPlainDelete := a.Verb&(trace.Delete|trace.Compare) == trace.Delete
+		isBlind := isPlainDelete || (a.Verb.Has(trace.Set) && e.Does(trace.Idempotent))
 		isShared := cmp.Or(users[a.Key], e.Worker) != e.Worker
 		u.consulted = u.consulted || !isBlind || isShared
 		users[a.Key] = e.Worker

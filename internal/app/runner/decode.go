@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 // decoder derives the fields of events and keys from their raw text. It remembers its results,
@@ -178,8 +179,16 @@ func lineOutcome(line string) (outcome trace.Outcome) {
 // database. Its group is the database.
 var databaseSuffix = regexp.MustCompile(` \(database (\d+)\)$`)
 
-// nameOf returns the name by which a program knows a key that a server has reported.
-func nameOf(reported string) string { return databaseSuffix.ReplaceAllString(reported, "") }
+// nameOf returns the name by which a program knows a key that a server has reported. For a field that
+// is reported as a key, that is the name of its hash.
+func nameOf(reported string) string {
+	name, _, _ := cutField(reported)
+	return name
+}
+
+func cutField(reported string) (key, field string, isField bool) {
+	return hashfields.Cut(databaseSuffix.ReplaceAllString(reported, ""))
+}
 
 // decodeKey returns the key that a server has reported.
 func decodeKey(reported string, redact func(string) string) trace.Key {

@@ -10,6 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 // An experiment uses only requests and their timing, so that it works on real servers as on the model.
@@ -74,8 +76,8 @@ func (r *run) spareKeys(event int, request []byte) []byte {
 	var spared []expiringKey
 	for _, k := range r.expiring {
 		isForeign := k.caller.Worker != e.Worker || k.caller.Thread != e.Thread
-		// A request that names the key twice does more than delete it.
-		if k.Server == e.Server && isForeign && bytes.Count(request, bulkString(k.name)) == 1 {
+		isNamedOnce := bytes.Count(request, bulkString(k.name)) == 1 // otherwise it does more than delete the key
+		if k.Server == e.Server && isForeign && isNamedOnce && k.isDeletedBy(r.rawEvents[event].commands) {
 			spared = append(spared, *k)
 		}
 	}
@@ -90,6 +92,15 @@ func (r *run) spareKeys(event int, request []byte) []byte {
 		r.abort("a worker keeps deleting a key that the experiment protects")
 	}
 	return request
+}
+
+// isDeletedBy reports whether commands that name a key may delete the part of it that expires.
+func (k *expiringKey) isDeletedBy(commands [][]string) bool {
+	fields := hashfields.SplitExpiring(k.fields)
+	return fields == nil || slices.ContainsFunc(commands, func(words []string) bool {
+		namesField := slices.ContainsFunc(fields, func(field string) bool { return slices.Contains(words, field) })
+		return slices.Contains(words, k.name) && (namesField || wire.RedisVerb(words[0]).Has(trace.Delete))
+	})
 }
 
 // isSpinning reports whether the experiment has lately intervened as often as only a loop without a sleep makes it.

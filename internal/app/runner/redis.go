@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 // rawAccess has the command, the key and the outcome of an access as the server has reported them.
@@ -21,7 +22,11 @@ type rawAccess struct {
 // newAccess returns an access at the present time that no worker has caused. The caller holds the mutex.
 func (r *run) newAccess(server string, raw rawAccess) trace.Access {
 	location := trace.Location{Server: server, Key: r.decoder.key(raw.key)}
-	return trace.Access{At: r.now(), Event: -1, Verb: r.decoder.redisVerb(raw.command), Location: location}
+	command := raw.command
+	if _, _, isField := cutField(raw.key); isField {
+		command = wire.AsStringCommand(command)
+	}
+	return trace.Access{At: r.now(), Event: -1, Verb: r.decoder.redisVerb(command), Location: location}
 }
 
 // appendAccess adds an access to the trace. The caller holds the mutex.
@@ -53,7 +58,11 @@ func (r *run) addAccess(server string, s *history.Server) {
 	}
 	raw := rawAccess{command: s.Cmd, key: s.Key, outcome: outcome}
 	a := r.newAccess(server, raw)
-	if a.Verb.Has(trace.Expired) { // Redis notices an expiry only at the next request
+	if s.Compares {
+		a.Verb |= trace.Compare
+	}
+	// If fields of a hash have expired, others may be left. Redis notices an expiry only at the next request.
+	if a.Verb.Has(trace.Expired) && s.PTTL == trace.Missing {
 		a.At, a.PTTL = min(a.At, cmp.Or(r.deadlines[a.Location], a.At)), trace.Missing
 		r.decoder.decodeContents(&a, "")
 	} else {
@@ -71,7 +80,7 @@ func (r *run) addAccess(server string, s *history.Server) {
 		r.linkToRequest(&a, r.sequencer.sender(worker), s)
 	}
 	if r.isTracked(a.Key) {
-		r.trackExpiry(&a, sender, s.Node, nameOf(s.Key))
+		r.trackExpiry(&a, sender, s)
 	}
 	r.appendAccess(a, raw)
 }
@@ -84,15 +93,18 @@ func (r *run) linkToRequest(a *trace.Access, worker int, s *history.Server) {
 	if a.ByWorker() && !a.Verb.Has(trace.Read) {
 		r.Events[a.Event].Write = true
 	}
-	if a.ByWorker() {
+	switch _, field, isField := cutField(s.Key); {
+	case a.ByWorker() && isField: // the request does what it would do to a string
+		r.Events[a.Event].Verb |= a.Verb
+		a.Fields = []trace.Hash{trace.HashOf(field)}
+	case a.ByWorker():
 		a.Fields = wire.HashFields(r.rawEvents[a.Event].commands, s.Cmd, nameOf(s.Key))
 	}
-	a.Zero, a.Exclusive = s.Value == "0", strings.HasSuffix(s.Cmd, "SETNX")
-	if s.Cmd == "SET" && len(command) > 2 {
-		value, options := command[2], command[3:]
-		a.Zero = a.Zero || value == "0"
-		a.Exclusive = slices.ContainsFunc(options, func(word string) bool { return strings.EqualFold(word, "NX") })
+	setsZero := s.Cmd == "SET" && len(command) > 2 && command[2] == "0"
+	if command == nil {
+		command = []string{s.Cmd}
 	}
+	a.Zero, a.Exclusive = s.Value == "0" || setsZero, wire.IsExclusive(command)
 	a.Exclusive = a.Exclusive || r.createsUnderWatch(a)
 }
 
@@ -104,7 +116,11 @@ func (r *run) requestOf(worker int, a *trace.Access, s *history.Server) (event i
 	hasName := func(words []string) bool { return words[0] == s.Cmd }
 	name := nameOf(s.Key)
 	isKey := func(word string) bool { return word == name || word == s.Key }
-	usesKey := func(words []string) bool { return hasName(words) && slices.ContainsFunc(words[1:], isKey) }
+	_, field, isField := cutField(s.Key)
+	usesKey := func(words []string) bool {
+		isOnOtherField := isField && !slices.Contains(words, field) && hashfields.Parse(words[0], words).Fields != nil
+		return hasName(words) && slices.ContainsFunc(words[1:], isKey) && !isOnOtherField
+	}
 	event, script := -1, -1
 	for i := len(r.Events) - 1; i >= max(0, len(r.Events)-trace.MaxLookback); i-- {
 		e, commands := &r.Events[i], r.rawEvents[i].commands

@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 // renewalLead is how long before its expiry a key is renewed: enough time to connect to each server in turn.
@@ -22,12 +25,29 @@ type expiringKey struct {
 	// node is the real server that has the key, and name and database identify the key there.
 	node, name string
 	database   int
+	// fields are those that expire, as in [history.Server.Expiring], or "" if the key itself does.
+	fields string
 	// caller has set the TTL, through a connection of the process setter. Their workers differ in a shared replica.
 	caller trace.Caller
 	setter *Client
 	// since is when the worker set the TTL, and deadline is when the key expires now.
 	since, ttl, deadline time.Duration
 	renewed              bool
+}
+
+// expiryID identifies an [expiringKey]. The holders of a semaphore may each have a field of one hash.
+type expiryID struct {
+	trace.Location
+	fields string
+}
+
+// renewal returns the command that gives a key its TTL again.
+func (k expiringKey) renewal() []string {
+	ttl := fmt.Sprint(k.ttl.Milliseconds())
+	if fields := hashfields.SplitExpiring(k.fields); fields != nil {
+		return append([]string{"HPEXPIRE", k.name, ttl, "FIELDS", strconv.Itoa(len(fields))}, fields...)
+	}
+	return []string{"PEXPIRE", k.name, ttl}
 }
 
 // isTracked reports whether the experiment may renew or spare a key.
@@ -38,12 +58,13 @@ func (r *run) isTracked(key trace.Key) bool {
 
 // trackExpiry updates the expiring keys after an access. setter is nil unless a worker has caused the access.
 // The caller holds the mutex.
-func (r *run) trackExpiry(a *trace.Access, setter *Client, node, name string) {
-	known := r.expiring[a.Location]
+func (r *run) trackExpiry(a *trace.Access, setter *Client, s *history.Server) {
+	id := expiryID{a.Location, s.Expiring}
+	known := r.expiring[id]
 	keepsDeadline := known != nil && (known.deadline-a.Deadline()).Abs() <= time.Millisecond
 	switch {
 	case a.PTTL < 0:
-		delete(r.expiring, a.Location)
+		maps.DeleteFunc(r.expiring, func(other expiryID, _ *expiringKey) bool { return other.Location == a.Location })
 		return
 	case !a.ByWorker() && known != nil: // a renewal has arrived
 		known.deadline = a.Deadline()
@@ -51,9 +72,9 @@ func (r *run) trackExpiry(a *trace.Access, setter *Client, node, name string) {
 	case !a.ByWorker(), a.Verb.Has(trace.Read), keepsDeadline:
 		return
 	}
-	r.expiring[a.Location] = &expiringKey{
-		Location: a.Location, node: node, name: name, database: r.rawEvents[a.Event].database,
-		caller: r.Events[a.Event].Caller, setter: setter,
+	r.expiring[id] = &expiringKey{
+		Location: a.Location, node: s.Node, name: nameOf(s.Key), database: r.rawEvents[a.Event].database,
+		fields: s.Expiring, caller: r.Events[a.Event].Caller, setter: setter,
 		since: a.At, ttl: a.Deadline() - a.At, deadline: a.Deadline(),
 	}
 	select {
@@ -121,7 +142,8 @@ func (r *run) takeDueKeys() (due []expiringKey) {
 }
 
 func compareKeys(a, b expiringKey) int {
-	return cmp.Or(cmp.Compare(a.Server, b.Server), cmp.Compare(a.name, b.name), a.database-b.database)
+	return cmp.Or(cmp.Compare(a.Server, b.Server), cmp.Compare(a.name, b.name), a.database-b.database,
+		cmp.Compare(a.fields, b.fields))
 }
 
 // renew sends the renewals, with one connection to each server. A failure needs no handling: the key then
@@ -138,7 +160,7 @@ func (r *run) renew(keys []expiringKey) {
 			firsts = append(firsts, k)
 		}
 		requests[server] = appendCommand(requests[server], "SELECT", strconv.Itoa(k.database))
-		requests[server] = appendCommand(requests[server], "PEXPIRE", k.name, fmt.Sprint(k.ttl.Milliseconds()))
+		requests[server] = appendCommand(requests[server], k.renewal()...)
 	}
 	for _, k := range firsts {
 		if conn, err := r.dialServerOf(k); err == nil {

@@ -117,7 +117,7 @@ type run struct {
 	isAtLimit  bool
 	// deadlines has the time at which each key expires.
 	deadlines map[trace.Location]time.Duration
-	expiring  map[trace.Location]*expiringKey
+	expiring  map[expiryID]*expiringKey
 }
 
 // Run executes one plan.
@@ -165,7 +165,7 @@ func (a *App) newRun(p plan.Plan, s *Setting) *run {
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
 		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
-		expiring: map[trace.Location]*expiringKey{}, errorLoops: map[repetition]*errorLoop{},
+		expiring: map[expiryID]*expiringKey{}, errorLoops: map[repetition]*errorLoop{},
 	}
 	r.Network, r.provider = s.Network, r.newProvider()
 	r.Remarks = slices.Clone(a.Remarks)

@@ -294,7 +294,7 @@ func (p point) plainExtension(pause plan.Kind) *trace.Event {
 			continue
 		}
 		isAfterAcquire := e.At > p.Events[h.Acquire].Answered
-		if isAfterAcquire && e.Write && p.LockAt(next) == h.Key && !e.Does(trace.Script) {
+		if isAfterAcquire && e.Write && p.LockAt(next) == h.Key && !e.Does(trace.Script|trace.Compare) {
 			return e
 		}
 		break

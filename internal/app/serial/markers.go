@@ -25,7 +25,7 @@ func (m *Model) learnTransientKeys() {
 
 // keysLeftToNextWorker returns the patterns of the keys that exist when one worker follows another.
 func (r result) keysLeftToNextWorker() map[string]bool {
-	patterns, existing, worker := map[string]bool{}, map[string]string{}, 0
+	patterns, existing, worker := map[string]bool{}, map[trace.Key]string{}, 0
 	for _, a := range r.Accesses {
 		if a.ByWorker() && r.Events[a.Event].Worker != worker {
 			worker = r.Events[a.Event].Worker
@@ -34,9 +34,9 @@ func (r result) keysLeftToNextWorker() map[string]bool {
 			}
 		}
 		if a.Exists() {
-			existing[a.Key.Name] = a.Key.Pattern
+			existing[a.Key] = a.Key.Pattern
 		} else {
-			delete(existing, a.Key.Name)
+			delete(existing, a.Key)
 		}
 	}
 	return patterns

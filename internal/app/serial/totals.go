@@ -61,7 +61,9 @@ func (m *Model) countsAttempts(r result, object string) bool {
 // that was begun again.
 func (m *Model) repeatedUpdate(r result, object string, peer reference) *difference {
 	writes := r.writesTo(object)
-	isBlind := func(w write) bool { return !w.adds && !r.followsRead(w) && !r.Events[w.event].Does(trace.Script) }
+	isBlind := func(w write) bool {
+		return !w.adds && !r.followsRead(w) && !r.Events[w.event].Does(trace.Script|trace.Compare)
+	}
 	if len(slices.Compact(r.sitesOf(object))) > 1 || slices.ContainsFunc(writes, isBlind) {
 		return nil
 	}

@@ -83,7 +83,7 @@ func writesOfKeys(f *facts.Facts) (all []write) {
 		if !a.ByWorker() || a.Verb.Has(trace.Read|trace.Expire) || isBrokers(f, a.Event) {
 			continue
 		}
-		isConditional := a.Exclusive || (a.Verb.Has(trace.Script|trace.Take|trace.Claim) && !a.Changed)
+		isConditional := a.Exclusive || (a.Verb.Has(trace.Script|trace.Compare|trace.Take|trace.Claim) && !a.Changed)
 		if isConditional && f.Events[a.Event].Got(trace.False) {
 			continue
 		}

@@ -84,6 +84,9 @@ type Access struct {
 // ByWorker reports whether a worker's request has caused the access.
 func (a *Access) ByWorker() bool { return a.Event >= 0 }
 
+// IsConditional reports whether the command writes only if it finds the key absent, or with a certain value.
+func (a *Access) IsConditional() bool { return a.Exclusive || a.Verb.Has(Compare) }
+
 // Exists reports whether the key exists afterwards.
 func (a *Access) Exists() bool { return a.PTTL != Missing }
 

@@ -63,6 +63,8 @@ const (
 	Take  // takes the next element of a queue in Redis
 	Pop   // takes it without keeping a copy
 	Claim // is a command of Redis that changes nothing if it answers 0, as SADD does
+
+	Compare // is a command of Redis that compares a value before it writes, as DELEX with IFEQ does
 )
 
 // Has reports whether the set has any of these verbs.

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
+	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
 // verbPattern gives a verb to the commands or statements that match.
@@ -28,24 +31,24 @@ func matchVerbs(patterns []verbPattern, text string) (verbs trace.Verb) {
 // redisRead matches the names of the commands that change no key.
 var redisRead = regexp.MustCompile(`^(.?GET(ALL|RANGE|BIT)?|HMGET|.?EXISTS|P?TTL|TYPE|WATCH|STRLEN|[HLX]LEN|` +
 	`[SZ]CARD|SM?ISMEMBER|SMEMBERS|H(KEYS|VALS)|XREAD|XINFO|XPENDING|LINDEX|LPOS|[LXZ](REV)?RANGE.*|` +
-	`ZM?SCORE|Z(REV)?RANK|ZCOUNT|.?SCAN|.*_RO)$`)
+	`ZM?SCORE|Z(REV)?RANK|ZCOUNT|.?SCAN|.*_RO|DIGEST|HP?TTL|H?P?EXPIRETIME)$`)
 
 // redisVerbs match the name of a command.
 var redisVerbs = []verbPattern{
 	{trace.Read, redisRead},
-	{trace.Get, regexp.MustCompile(`^GET$`)},
+	{trace.Get, regexp.MustCompile(`^(GET|DIGEST)$`)},
 	{trace.Exists, regexp.MustCompile(`^EXISTS$`)},
 	{trace.TTL, regexp.MustCompile(`TTL$`)},
-	{trace.Set, regexp.MustCompile(`^(SET|P?SETEX|GETSET)$`)},
+	{trace.Set, regexp.MustCompile(`^(SET|[PM]?SETEX|GETSET)$`)},
 	{trace.Increment, regexp.MustCompile(`^INCR(BY)?$`)},
 	{trace.Add, regexp.MustCompile(`^([LR]PUSH|[HZ]?(INCR|DECR)\w*|APPEND|XADD)$`)},
-	{trace.Delete, regexp.MustCompile(`^(DEL|UNLINK)$`)},
-	{trace.Expire, regexp.MustCompile(`EXPIRE`)},
+	{trace.Delete, regexp.MustCompile(`^(DEL|UNLINK|DELEX|DELIFEQ)$`)},
+	{trace.Expire, regexp.MustCompile(`EXPIRE(AT)?$`)},
 	{trace.Script, regexp.MustCompile(`^EVAL`)},
 	{trace.SortedSet, regexp.MustCompile(`^Z`)},
 	{trace.Take, regexp.MustCompile(`POP|^B?LMOVE$|^XREADGROUP$`)},
 	{trace.Pop, regexp.MustCompile(`POP(MIN|MAX)?$`)},
-	{trace.Claim, regexp.MustCompile(`^(SADD|SMOVE|[SZL]REM|HDEL|HSETNX|GETDEL)$`)},
+	{trace.Claim, regexp.MustCompile(`^(SADD|SMOVE|[SZL]REM|HDEL|HSETNX|H?GETDEL)$`)},
 	{trace.Expired, regexp.MustCompile(`^` + history.Expired + `$`)},
 	{trace.Lost, regexp.MustCompile(`^` + history.Lostkeys + `$`)},
 }
@@ -53,11 +56,41 @@ var redisVerbs = []verbPattern{
 // RedisVerb returns the verbs of a command in upper case, or of a pseudo command of the server's trace.
 func RedisVerb(command string) trace.Verb { return matchVerbs(redisVerbs, command) }
 
+// stringCommands has, for the commands on a field of a hash, the command that does the same to a string.
+var stringCommands = map[string]string{
+	"HGET": "GET", "HEXISTS": "EXISTS", "HSET": "SET", "HMSET": "SET", "HSETEX": "SET", "HSETNX": "SETNX",
+	"HINCRBY": "INCRBY", "HDEL": "DEL", "HGETDEL": "GETDEL",
+}
+
+// AsStringCommand returns the name of the command that does to a string what a command does to a field.
+func AsStringCommand(name string) string { return cmp.Or(stringCommands[name], name) }
+
+// IsExclusive reports whether a command sets its keys or fields only if they do not exist.
+func IsExclusive(words []string) bool {
+	isNX := func(word string) bool { return strings.EqualFold(word, "NX") }
+	switch words[0] {
+	case "SET":
+		return slices.ContainsFunc(words[min(3, len(words)):], isNX)
+	case "MSETEX":
+		return slices.ContainsFunc(words[min(2+2*len(redisKeys(words)), len(words)):], isNX)
+	case "HSETEX":
+		call := hashfields.Parse(words[0], words)
+		return call.Has("FNX") || call.Has("NX")
+	}
+	return strings.HasSuffix(words[0], "SETNX")
+}
+
 // redisOp returns what one command does.
 func redisOp(words []string) trace.Op {
 	op := trace.Op{Verb: RedisVerb(words[0]), Objects: addObjects(nil, redisKeys(words), maxKeys)}
 	if isIdempotent(words) {
 		op.Verb |= trace.Idempotent
+	}
+	if _, compares := resp.Comparand(words[0], words); compares {
+		op.Verb |= trace.Compare
+	}
+	if words[0] == "HSETEX" && IsExclusive(words) {
+		op.Verb |= trace.Claim
 	}
 	return op
 }
@@ -83,8 +116,15 @@ func partMayWrite(text string) bool {
 	return !neverWrite[name] && !redisRead.MatchString(name)
 }
 
-// redisKeys returns the keys of a script, and the first argument of any other command.
-func redisKeys(words []string) []string {
+// redisKeys returns the keys of a script or an MSETEX, and the first argument of any other command.
+func redisKeys(words []string) (keys []string) {
+	if words[0] == "MSETEX" && len(words) > 1 {
+		count, _ := strconv.Atoi(words[1]) // Redis rejects the command if this is no number
+		for i := 2; i < len(words) && len(keys) < count; i += 2 {
+			keys = append(keys, words[i])
+		}
+		return keys
+	}
 	if !strings.HasPrefix(words[0], "EVAL") {
 		return words[1:min(len(words), 2)]
 	}
@@ -101,7 +141,14 @@ func RedisArguments(commands [][]string) (hashes []trace.Hash) {
 	const maxArguments = 8
 	for _, words := range commands {
 		var arguments []string
+		comparand, compares := resp.Comparand(words[0], words)
 		switch isSet := words[0] == "SET" || words[0] == "SETNX"; {
+		case compares && !isSet:
+			arguments = []string{comparand}
+		case words[0] == "HSETEX":
+			arguments = hashfields.Parse(words[0], words).Values
+		case words[0] == "MSETEX" && len(words) > 3:
+			arguments = words[3:4]
 		case isSet && len(words) > 2:
 			arguments = words[2:3]
 		case strings.HasPrefix(words[0], "EVAL") && len(words) > 2:
@@ -114,25 +161,18 @@ func RedisArguments(commands [][]string) (hashes []trace.Hash) {
 	return hashes
 }
 
-// fieldSteps has, for the commands that name fields of a hash, the distance from one field to the next.
-var fieldSteps = map[string]int{
-	"HGET": 1, "HMGET": 1, "HDEL": 1, "HEXISTS": 1, "HSTRLEN": 1,
-	"HSET": 2, "HMSET": 2, "HSETNX": 2, "HINCRBY": 2, "HINCRBYFLOAT": 2,
-}
-
 // HashFields returns the hashes of the fields that the commands with a name use in a key. It returns nil if
 // such a command uses the whole key, or too many fields.
 func HashFields(commands [][]string, name, key string) (fields []trace.Hash) {
-	step := fieldSteps[name]
-	if step == 0 || len(commands) > maxKeys {
+	if len(commands) > maxKeys {
 		return nil
 	}
 	for _, words := range commands {
 		if len(words) < 3 || words[0] != name || words[1] != key {
 			continue
 		}
-		for i := 2; i < len(words); i += step {
-			fields = append(fields, trace.HashOf(words[i]))
+		for _, field := range hashfields.Parse(name, words).Fields {
+			fields = append(fields, trace.HashOf(field))
 		}
 	}
 	if len(fields) > maxKeys {

@@ -9,13 +9,15 @@ import (
 
 var (
 	// options are the keywords among the arguments of common commands.
-	options = set("NX XX EX PX EXAT PXAT GET KEEPTTL MATCH COUNT BLOCK STREAMS GROUP LEFT RIGHT LIMIT WITHSCORES FIELDS")
+	options = set("NX XX EX PX EXAT PXAT GET KEEPTTL MATCH COUNT BLOCK STREAMS GROUP LEFT RIGHT LIMIT WITHSCORES FIELDS " +
+		"FNX FXX IFEQ IFNE IFDEQ IFDNE")
 	// lifetimes are followed by a time.
 	lifetimes = set("EX PX EXAT PXAT")
 	// valueless are the commands that have only keys, fields and numbers as their arguments.
 	valueless = set("MGET HGET HMGET HDEL HEXISTS DEL UNLINK EXISTS WATCH RENAME EXPIRE PEXPIRE EXPIREAT PEXPIREAT INCRBY DECRBY HINCRBY LRANGE ZRANGE BLPOP BRPOP")
 	// onOneKey are the commands that store all their further arguments in their key.
-	onOneKey = set("SET SETNX SETEX PSETEX GETSET APPEND HSET HSETNX HMSET LPUSH RPUSH SADD ZADD XADD JSON.SET PUBLISH")
+	onOneKey = set("SET SETNX SETEX PSETEX GETSET APPEND HSET HSETNX HMSET LPUSH RPUSH SADD ZADD XADD JSON.SET PUBLISH " +
+		"HSETEX DELEX DELIFEQ")
 	// statuses are the replies that only the server makes up.
 	statuses = set("OK QUEUED PONG")
 )
@@ -43,7 +45,7 @@ func isOption(list map[string]bool, word string) bool {
 
 func isSecretArgument(words []string, i int) bool {
 	name := words[0]
-	isLifetime := isOption(lifetimes, words[i-1]) || i == 2 && strings.HasSuffix(name, "SETEX")
+	isLifetime := isOption(lifetimes, words[i-1]) || i == 2 && (name == "SETEX" || name == "PSETEX")
 	switch {
 	case i < 2 || valueless[name] || isLifetime:
 		return false

@@ -25,6 +25,8 @@ func (v violation) describeForeign(d checks.Description) (title, fix string) {
 	}
 	overwrites := v.Kind == checker.ForeignOverwrite || v.Kind == checker.Overwritten
 	switch {
+	case v.command() != nil && v.command().Compares:
+		return title, "Use IFEQ with exactly this acquisition's token as the condition of the command."
 	case v.scripted() && overwrites:
 		return title, "Make the script write the key only if it is absent or holds exactly this acquisition's token."
 	case v.scripted() && v.Kind == checker.ForeignExtend:

@@ -74,6 +74,12 @@ func (o *owners) observe(c keyspace.Command) {
 	o.hashes.Observe(c.Name, c.Args)
 }
 
+func (o *owners) inHash(fields map[string]string) (tokens []string, count string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.hashes.Owners(fields)
+}
+
 // describe returns the owners of a key, joined with commas, and the number that it counts. The
 // members of a sorted set are its owners; for a hash see [cluster.Hashes].
 func (t *Trace) describe(id keyspace.ID, k *keyspace.Key, client string) (owner, value string) {
@@ -91,9 +97,7 @@ func (t *Trace) describe(id keyspace.ID, k *keyspace.Key, client string) (owner,
 		t.owners.counters.Store(id, true)
 		return "", k.Value
 	case keyspace.Hash:
-		t.owners.mu.Lock()
-		tokens, value = t.owners.hashes.Owners(k.Fields)
-		t.owners.mu.Unlock()
+		tokens, value = t.owners.inHash(k.Fields)
 	case keyspace.Sorted:
 		tokens = slices.Collect(maps.Keys(k.Fields))
 	}

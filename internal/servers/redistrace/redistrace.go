@@ -7,12 +7,15 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/cluster/process/keyspace"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
+	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
 // Subscribe starts the stream on a new connection; its last reply is OK. With RESP3, commands and
@@ -32,13 +35,20 @@ type Trace struct {
 	// Contents adds [history.Server.Contents] to the events.
 	Contents bool
 
-	owners   owners
-	keyNames cluster.KeyNames
+	owners      owners
+	keyNames    cluster.KeyNames
+	tracker     hashfields.Tracker
+	trackerOnce sync.Once
 }
 
 // Traces reports whether a key belongs to a lock.
 func (t *Trace) Traces(key string) bool {
 	return slices.ContainsFunc(t.LockNames, func(name string) bool { return strings.Contains(key, name) }) || slices.Contains(t.LockKeys, key)
+}
+
+// follows reports whether the trace may include a key or any of its fields.
+func (t *Trace) follows(id keyspace.ID) bool {
+	return t.Traces(id.Name) || t.fields().Knows(id.DB, id.Name)
 }
 
 // Source connects a [Node] to its world.
@@ -79,20 +89,23 @@ func Positions(ctx context.Context, c redisadmin.Conn) (map[string]keyspace.Posi
 	return keyspace.ParsePositions(reply), err
 }
 
-// emit reports the state of one key after a command.
-func (n *Node) emit(c keyspace.Command, client string, id keyspace.ID, k *keyspace.Key, reply string) {
+// emit reports the state of one key after a command. calls are the commands of a script.
+func (n *Node) emit(c keyspace.Command, client string, id keyspace.ID, k *keyspace.Key, reply string, calls ...[]string) {
+	ev := history.Server{Client: client, Cmd: c.Name, Reply: reply}
+	_, ev.Compares = resp.Comparand(c.Name, c.Args)
+	if c.Args != nil && !keyspace.IsScript(c.Name) {
+		calls = [][]string{c.Args}
+	}
+	if n.emitParts(ev, c.Shown, id, k, calls) {
+		return
+	}
 	if !n.trace.Traces(id.Name) {
 		n.source.Emit(history.Server{Client: client, Key: id.Name}, c.Shown, false)
 		return
 	}
-	if k != nil {
-		k.Lapse(c.Shown)
-	}
-	owner, value := n.trace.describe(id, k, client)
-	n.source.Emit(history.Server{
-		Client: client, Cmd: c.Name, Key: n.trace.keyNames.Of(id.DB, id.Name), Reply: reply,
-		Owner: owner, PTTL: k.PTTL(c.Shown), Value: value, Contents: n.trace.contents(k),
-	}, c.Shown, true)
+	ev.Key, ev.PTTL, ev.Contents = n.trace.keyNames.Of(id.DB, id.Name), k.PTTL(c.Shown), n.trace.contents(k)
+	ev.Owner, ev.Value = n.trace.describe(id, k, client)
+	n.source.Emit(ev, c.Shown, true)
 }
 
 // emitPseudo reports a key under a pseudo command such as [history.Expired].
@@ -103,7 +116,8 @@ func (n *Node) emitPseudo(cmd string, at time.Time, id keyspace.ID, k *keyspace.
 // ReportAll reports every key that has not expired, under a pseudo command.
 func (n *Node) ReportAll(cmd string, now time.Time) {
 	for _, id := range keyspace.SortedKeys(n.Keys) {
-		if k := n.Keys[id]; !k.Over(now) {
+		n.reportExpiredFields(id, now)
+		if k := n.Keys[id]; k != nil && !k.Over(now) {
 			n.emitPseudo(cmd, now, id, k)
 		}
 	}
@@ -136,7 +150,7 @@ func (n *Node) PromotedInCluster(self redisadmin.Member, keys []string, now time
 // KeyNames returns the names of the traced keys that the node holds.
 func (n *Node) KeyNames() (names []string) {
 	for id := range n.Keys {
-		if n.trace.Traces(id.Name) {
+		if n.trace.follows(id) {
 			names = append(names, id.Name)
 		}
 	}

@@ -14,6 +14,7 @@ type script struct {
 	began    time.Time
 	keys     []keyspace.ID
 	accessed map[keyspace.ID]bool // by one of its commands
+	commands [][]string
 }
 
 func (s *script) add(ids []keyspace.ID, accessed bool) {
@@ -32,12 +33,14 @@ func (n *Node) scriptCommand(c keyspace.Command) {
 		if n.ended != nil {
 			*s = *n.ended
 		}
-		s.began, s.keys, s.accessed = c.Shown, nil, map[keyspace.ID]bool{}
+		s.began, s.keys, s.commands, s.accessed = c.Shown, nil, nil, map[keyspace.ID]bool{}
 		n.script = s
 	}
 	s.call.Shown = c.Shown
 	n.trace.owners.observe(c)
+	s.commands = append(s.commands, c.Args)
 	if !n.wholeDatabase(c, s.client) {
+		n.reportExpiredFieldsOf(keyspace.Command{Name: c.Name, Args: c.Args, DB: c.DB, Shown: s.began})
 		n.Keys.Apply(c, n.notices)
 		s.add(n.touched(c), true)
 	}
@@ -54,6 +57,6 @@ func (n *Node) endScript() {
 		if !s.accessed[id] {
 			n.reportIfExpired(id, s.began)
 		}
-		n.emit(s.call, s.client, id, n.alive(id, s.call.Shown), "")
+		n.emit(s.call, s.client, id, n.alive(id, s.call.Shown), "", s.commands...)
 	}
 }

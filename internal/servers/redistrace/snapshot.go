@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -27,8 +28,11 @@ func (t *Trace) readDatabase(ctx context.Context, c redisadmin.Conn, db int, fou
 		return err
 	}
 	slices.Sort(names)
-	for _, name := range slices.DeleteFunc(names, func(name string) bool { return !t.Traces(name) }) {
+	for _, name := range names {
 		id := keyspace.ID{DB: db, Name: name}
+		if !t.follows(id) {
+			continue
+		}
 		k, err := t.readValue(ctx, c, id)
 		if err == nil {
 			k.Expire, err = readExpiry(ctx, c, name)
@@ -63,6 +67,9 @@ func (t *Trace) readValue(ctx context.Context, c redisadmin.Conn, id keyspace.ID
 		for field, value := range fields {
 			k.Fields[fmt.Sprint(field)] = fmt.Sprint(value)
 		}
+		if err == nil && t.fields().Knows(id.DB, id.Name) {
+			err = readFieldExpiries(ctx, c, id.Name, k)
+		}
 	case "zset":
 		k.Kind, k.Fields = keyspace.Sorted, map[string]string{}
 		var pairs []any
@@ -75,6 +82,26 @@ func (t *Trace) readValue(ctx context.Context, c redisadmin.Conn, id keyspace.ID
 		}
 	}
 	return k, err
+}
+
+// readFieldExpiries adds the expiry times of its fields to a hash.
+func readFieldExpiries(ctx context.Context, c redisadmin.Conn, name string, k *keyspace.Key) error {
+	fields := slices.Sorted(maps.Keys(k.Fields))
+	if len(fields) == 0 {
+		return redis.Nil
+	}
+	args := []any{"HPEXPIRETIME", name, "FIELDS", len(fields)}
+	for _, field := range fields {
+		args = append(args, field)
+	}
+	times, err := c.Do(ctx, args...).Int64Slice()
+	for i, at := range times {
+		if isAbsent := at == -2; isAbsent {
+			delete(k.Fields, fields[i])
+		}
+		k.SetFieldExpiry(fields[i], max(at, 0))
+	}
+	return err
 }
 
 // readExpiry returns [keyspace.Key.Expire]. The transaction reads the clock and the TTL together.
@@ -106,10 +133,13 @@ func (n *Node) Reset(snapshot keyspace.Space, now time.Time, mark string) {
 		n.backlog = &backlog{mark: mark, keys: keyspace.Space{}}
 	}
 	for _, id := range keyspace.SortedKeys(n.Keys) {
+		n.reportExpiredFields(id, now)
 		switch k := n.Keys[id]; {
+		case k == nil:
 		case k.Same(snapshot[id]) || k.Told:
 		case k.Over(now):
 			n.emitPseudo(history.Expired, now, id, nil)
+		case n.emitLostFields(id, k, snapshot[id], now):
 		default:
 			n.emitPseudo(history.Lostkeys, now, id, nil)
 		}

@@ -64,7 +64,7 @@ func (n *Node) Idle(now time.Time) {
 // resolve handles the notifications that the next command did not cause: keys that expired or were
 // evicted, and blocked clients that were served. They have no timestamp of their own.
 func (n *Node) resolve(at time.Time, next *keyspace.Command) {
-	left := n.notices[:0]
+	var left []keyspace.Notice
 	for i, notice := range n.notices {
 		k := n.Keys[notice.ID]
 		switch {
@@ -77,11 +77,9 @@ func (n *Node) resolve(at time.Time, next *keyspace.Command) {
 			if k != nil && !k.Told {
 				n.emitPseudo(cmd, at, notice.ID, nil)
 			}
-		case notice.Event == "hexpired" && k != nil && (next == nil || !next.ExpiresFieldsAtOnce(notice.ID)):
-			if emptied(n.notices, i) {
-				k = nil
-			}
-			n.emitPseudo(history.Expired, at, notice.ID, k)
+		case notice.Event == "hexpired" && (next == nil || !next.ExpiresFieldsAtOnce(notice.ID)):
+			n.reportExpiredFields(notice.ID, at)
+		case n.isEmptiedByExpiry(i, left):
 		default:
 			left = append(left, notice)
 		}
@@ -91,9 +89,11 @@ func (n *Node) resolve(at time.Time, next *keyspace.Command) {
 	}
 }
 
-// emptied reports whether a notification removed the last element of its key.
-func emptied(all []keyspace.Notice, at int) bool {
-	return at+1 < len(all) && all[at+1] == keyspace.Notice{ID: all[at].ID, Event: "del"}
+// isEmptiedByExpiry reports whether a notification is the deletion of a hash whose last fields have just expired.
+// left are the earlier notifications that belong to the next command.
+func (n *Node) isEmptiedByExpiry(at int, left []keyspace.Notice) bool {
+	expiry := keyspace.Notice{ID: n.notices[at].ID, Event: "hexpired"}
+	return at > 0 && n.notices[at].Event == "del" && n.notices[at-1] == expiry && !slices.Contains(left, expiry)
 }
 
 func (n *Node) clientCommand(c keyspace.Command) {
@@ -110,6 +110,7 @@ func (n *Node) clientCommand(c keyspace.Command) {
 		n.script = &script{call: c, client: client, began: c.Shown, accessed: map[keyspace.ID]bool{}}
 		n.script.add(n.named(c), false)
 	default:
+		n.reportExpiredFieldsOf(c)
 		reply := n.Keys.Apply(c, n.notices)
 		for _, id := range n.touched(c) {
 			if c.Name == "WATCH" {
@@ -191,9 +192,17 @@ func (n *Node) ReportExpired(now time.Time) {
 
 // NextExpiry returns when, on the node's clock, [Node.ReportExpired] next has something to report.
 func (n *Node) NextExpiry() (at time.Time, ok bool) {
-	for _, k := range n.Keys {
-		if end := time.UnixMilli(k.Expire + 1); k.Expire != 0 && !k.Told && (!ok || end.Before(at)) {
+	consider := func(expiry int64) {
+		if end := time.UnixMilli(expiry + 1); expiry != 0 && (!ok || end.Before(at)) {
 			at, ok = end, true
+		}
+	}
+	for _, k := range n.Keys {
+		if !k.Told {
+			consider(k.Expire)
+		}
+		for _, expiry := range k.FieldExpiries() {
+			consider(expiry)
 		}
 	}
 	return at, ok && !n.source.IsReplica()
@@ -208,6 +217,7 @@ func (n *Node) NextExpiry() (at time.Time, ok bool) {
 //
 // A replica keeps such a key until its primary deletes it.
 func (n *Node) reportIfExpired(id keyspace.ID, now time.Time) {
+	n.reportExpiredFields(id, now)
 	if k := n.Keys[id]; k != nil && !k.Told && k.Over(now) && !n.source.IsReplica() {
 		k.Told = true
 		n.emitPseudo(history.Expired, now, id, nil)

@@ -80,3 +80,8 @@ func served(keys []keyspace.ID, all []keyspace.Notice) int {
 	}
 	return at + 1
 }
+
+// emptied reports whether a notification removed the last element of its key.
+func emptied(all []keyspace.Notice, at int) bool {
+	return at+1 < len(all) && all[at+1] == keyspace.Notice{ID: all[at].ID, Event: "del"}
+}

@@ -1,6 +1,7 @@
 package needs
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,7 +11,7 @@ import (
 
 // redisVersions are the system's server, and the directories into which
 // scripts/install-test-tools.sh puts others.
-var redisVersions = []string{"redis-server", "redis-6.2.5", "redis-8.8.0", "valkey-9.1.0"}
+var redisVersions = []string{"redis-server", "redis-6.2.5", NewestRedis, NewestValkey}
 
 // EachRedis runs a subtest for each supported version of Redis and Valkey, with the path of its server.
 func EachRedis(t *testing.T, test func(t *testing.T, server string)) {
@@ -22,6 +23,35 @@ func EachRedis(t *testing.T, test func(t *testing.T, server string)) {
 			test(t, server)
 		})
 	}
+}
+
+// The newest supported servers, for [Redis].
+const (
+	NewestRedis  = "redis-8.8.0"
+	NewestValkey = "valkey-9.1.0"
+)
+
+// Redis returns the path of a server that scripts/install-test-tools.sh installs.
+func Redis(t *testing.T, version string) string {
+	t.Helper()
+	server, err := redisServer(version)
+	Met(t, err)
+	return server
+}
+
+// SystemRedis returns the first redis-server in PATH that has a version, such as "7.0.15". A test of that version
+// does not apply to a system that has only others.
+func SystemRedis(t *testing.T, version string) string {
+	t.Helper()
+	Programs(t, "redis-server")
+	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+		server := filepath.Join(dir, "redis-server")
+		if out, err := exec.Command(server, "--version").Output(); err == nil && bytes.Contains(out, []byte("v="+version+" ")) {
+			return server
+		}
+	}
+	NotApplicable(t, "no redis-server in PATH is Redis "+version)
+	return ""
 }
 
 func redisServer(version string) (string, error) {
