@@ -139,7 +139,10 @@ func (n *node) mSetEx(peer *replyWriter, args []string) {
 			deadline = n.db.deadlines[pairs[i]]
 		}
 		n.store(pairs[i], pairs[i+1], deadline)
-		n.wasSet(pairs[i], o.unit != "")
+		if o.unit != "" { // in the reverse order of SET
+			n.changed(pairs[i], "expire")
+		}
+		n.changed(pairs[i], "set")
 	}
 	peer.WriteInt(1)
 }

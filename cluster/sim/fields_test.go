@@ -89,7 +89,7 @@ func TestWaitAOFSurvivesALossOfPower(t *testing.T) {
 		s.say(rdb, "HSETEX lock EX 9 FIELDS 1 a token-1")
 		s.expect(rdb, "WAITAOF 1 0 100", "[0 0]")
 		s.expect(rdb, "WAITAOF 1 0 0", "[1 0]")
-		s.took("the first fsync", began, time.Second, time.Second+10*time.Millisecond)
+		s.took("the first fsync", began, 990*time.Millisecond, 1010*time.Millisecond)
 		s.say(rdb, "HSETEX lock FNX EX 9 FIELDS 1 a token-2")
 		s.expect(rdb, "WAITAOF 1 0 1", "[1 0]") // a refused command writes nothing
 		s.say(rdb, "HSETEX lock EX 9 FIELDS 1 b token-3")

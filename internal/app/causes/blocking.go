@@ -37,7 +37,7 @@ func blocks(f *facts.Facts, h *facts.Hold) bool {
 	}
 	return slices.ContainsFunc(f.Refused, func(i int) bool {
 		isOrphan := f.Events[i].At > f.Exit(h.Worker).At || !f.IsAcknowledged(h)
-		return f.LockAt(i) == h.Key && i > h.Acquire && isOrphan
+		return f.IsOn(i, h.Key) && i > h.Acquire && isOrphan
 	})
 }
 
@@ -45,7 +45,7 @@ func blocks(f *facts.Facts, h *facts.Hold) bool {
 // so that the lock itself must be what breaks the invariant. Keys that normally stay without a TTL do not count.
 func isOnlyChange(f *facts.Facts, h *facts.Hold) bool {
 	for i := range f.Events {
-		if e := &f.Events[i]; !e.IsStartup() && e.Works() && f.IsChecked(i) && f.LockAt(i) != h.Key {
+		if e := &f.Events[i]; !e.IsStartup() && e.Works() && f.IsChecked(i) && !f.IsOn(i, h.Key) {
 			return false
 		}
 	}
@@ -79,7 +79,7 @@ func neverReleased(f *facts.Facts) *Evidence {
 // refusedByItself returns the first request in which a thread finds its own lock taken, or -1.
 func refusedByItself(f *facts.Facts, h *facts.Hold) int {
 	for _, i := range f.Refused {
-		if f.IsDuring(h, i) && f.LockAt(i) == h.Key && f.Events[i].Thread == f.Events[h.Acquire].Thread {
+		if f.IsDuring(h, i) && f.IsOn(i, h.Key) && f.Events[i].Thread == f.Events[h.Acquire].Thread {
 			return i
 		}
 	}

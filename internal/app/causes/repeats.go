@@ -193,7 +193,7 @@ func repeatsAfterCrash(f *facts.Facts) bool {
 func wasRefusedOtherLock(f *facts.Facts, event int, holds []*facts.Hold) bool {
 	for _, i := range slices.Backward(f.Refused) {
 		if i < event && f.Events[i].Worker == f.Events[event].Worker {
-			return !slices.ContainsFunc(holds, func(h *facts.Hold) bool { return h.Key == f.LockAt(i) })
+			return !slices.ContainsFunc(holds, func(h *facts.Hold) bool { return f.IsOn(i, h.Key) })
 		}
 	}
 	return false

@@ -108,7 +108,7 @@ func waitsFor(f *facts.Facts, h *facts.Hold, end time.Duration) (request int, wa
 	}
 	for i := request + 1; i < len(f.Events); i++ {
 		e := &f.Events[i]
-		if stillWants := e.Worker == h.Worker && e.At > end-held/10 && f.LockAt(i) == wanted.Key; stillWants {
+		if stillWants := e.Worker == h.Worker && e.At > end-held/10 && f.IsOn(i, wanted.Key); stillWants {
 			return request, wanted
 		}
 	}

@@ -17,7 +17,7 @@ func (f *Facts) withDatabaseLocks() *Facts {
 	all := &Facts{
 		Trace: f.Trace, Profile: f.Profile, stored: f,
 		Holds: slices.Concat(f.Holds, holds), Minority: f.Minority,
-		Refused: slices.Clone(f.Refused), locks: maps.Clone(f.locks),
+		Refused: slices.Clone(f.Refused), locks: maps.Clone(f.locks), together: f.together,
 	}
 	for i := range f.Events {
 		if e := &f.Events[i]; isDenied(e) {

@@ -137,7 +137,7 @@ func (f *Facts) KeptOut(dead *Hold) (refused int, free time.Duration) {
 	since := f.Exit(dead.Worker).At + lock.TTL
 	for _, i := range slices.Backward(f.Refused) {
 		until := f.Events[i].At
-		if f.LockAt(i) != dead.Key || until >= dead.To {
+		if !f.IsOn(i, dead.Key) || until >= dead.To {
 			continue
 		}
 		free, covered := time.Duration(0), since

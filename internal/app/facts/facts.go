@@ -36,6 +36,8 @@ type Facts struct {
 	Refused []int
 	// locks has the key of each request that touches a lock.
 	locks map[int]trace.Key
+	// together has all locks of each request that takes or deletes several in one step.
+	together map[int][]trace.Key
 
 	// stored is nil if the facts have no lock of a database.
 	stored *Facts
@@ -98,6 +100,15 @@ func (f *Facts) OtherHolds() []*Hold {
 
 // LockAt returns the lock that a request touches, or the zero key.
 func (f *Facts) LockAt(event int) trace.Key { return f.locks[event] }
+
+// IsOn reports whether a request touches a lock. Unlike [Facts.LockAt], it knows all locks that a request takes
+// or deletes in one step.
+func (f *Facts) IsOn(event int, key trace.Key) bool {
+	if slices.Contains(f.together[event], key) {
+		return true
+	}
+	return f.locks[event] == key
+}
 
 // TouchesLock reports whether a request touches any lock.
 func (f *Facts) TouchesLock(event int) bool { return !f.locks[event].IsZero() }
@@ -180,7 +191,7 @@ func (f *Facts) Successor(h *Hold) *Hold {
 // lasts from the request until a time. Otherwise it returns nil.
 func (f *Facts) HolderThroughout(request int, until time.Duration) *Hold {
 	return f.FindHold(func(h *Hold) bool {
-		isRival := h.Key == f.LockAt(request) && h.Worker != f.Events[request].Worker
+		isRival := f.IsOn(request, h.Key) && h.Worker != f.Events[request].Worker
 		return isRival && h.Acquire < request && h.To >= until
 	})
 }

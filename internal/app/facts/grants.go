@@ -18,7 +18,7 @@ type keyState struct {
 // findGrants derives holds from the tokens that appear in the given keys and disappear from them. It treats
 // each server separately; [Facts.joinQuorums] combines the servers.
 func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts {
-	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}}
+	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}, together: map[int][]trace.Key{}}
 	states := map[trace.Location]*keyState{}
 	for i := range t.Accesses {
 		a := &t.Accesses[i]
@@ -33,6 +33,9 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 		if a.ByWorker() {
 			worker = t.Events[a.Event].Worker
 			f.locks[a.Event] = a.Key
+		}
+		if a.Verb.Has(trace.SetAll | trace.Delete) {
+			f.together[a.Event] = append(f.together[a.Event], a.Key)
 		}
 		if isSetup := worker == 0 && len(f.Holds) == 0; isSetup {
 			state.unowned = a.Tokens

@@ -239,7 +239,7 @@ func (f *Facts) Rejection(h *Hold) (code string) {
 func (f *Facts) AsksAbout(h *Hold, event int) bool {
 	e := &f.Events[event]
 	isAimed := len(e.Objects) > 0 || e.Does(trace.Script) || e.Kind != trace.Redis
-	return isAimed && f.LockAt(event) == h.Key && !f.SameShape(event, h.Acquire)
+	return isAimed && f.IsOn(event, h.Key) && !f.SameShape(event, h.Acquire)
 }
 
 // AsksAfterLoss reports whether a worker tries to renew or release a hold that has ended. If

@@ -182,7 +182,7 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	l.Guard = max(l.Guard, f.guardOf(h))
 	l.Proof.learn(f, h)
 	l.Exclusive = l.Exclusive || slices.ContainsFunc(f.Refused, func(i int) bool {
-		return f.LockAt(i) == h.Key && (f.Events[i].Write || h.IsClaim() || f.isRefusedByLook(i, h))
+		return f.IsOn(i, h.Key) && (f.Events[i].Write || h.IsClaim() || f.isRefusedByLook(i, h))
 	})
 	l.RefusesSecond = l.RefusesSecond || (!h.shared && slices.ContainsFunc(f.Refused, func(i int) bool {
 		return f.mayArriveAfterAcquire(i, h) && i < h.End && f.leadsToAcquire(i, h)

@@ -32,7 +32,7 @@ func (f *Facts) LineOf(event int) string {
 		return ""
 	}
 	for _, h := range slices.Backward(f.Holds) {
-		if h.Worker == e.Worker && h.Key == f.LockAt(event) && h.Acquire <= event {
+		if h.Worker == e.Worker && f.IsOn(event, h.Key) && h.Acquire <= event {
 			return f.Events[h.Acquire].Line
 		}
 	}

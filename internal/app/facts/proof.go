@@ -82,7 +82,7 @@ func (p *Proof) learnFromRivals(f *Facts, h *Hold) {
 	compared := map[int]bool{}
 	for _, i := range f.Refused {
 		rival := &f.Events[i]
-		isDuringHold := f.LockAt(i) == h.Key && f.mayArriveAfterAcquire(i, h) && rival.At <= h.To
+		isDuringHold := f.IsOn(i, h.Key) && f.mayArriveAfterAcquire(i, h) && rival.At <= h.To
 		if !isDuringHold || compared[rival.Worker] || !f.isAttempt(i, h) {
 			continue
 		}
@@ -132,7 +132,7 @@ func (f *Facts) HasCompeted(h *Hold, request int) bool {
 	}
 	worker := f.Events[request].Worker
 	for i := range request {
-		if f.Events[i].Worker == worker && f.LockAt(i) == h.Key && f.leadsToAcquire(i, h) {
+		if f.Events[i].Worker == worker && f.IsOn(i, h.Key) && f.leadsToAcquire(i, h) {
 			return true
 		}
 	}
@@ -158,7 +158,7 @@ func (f *Facts) HoldAfterLook(request int) *Hold {
 	}
 	return f.FindHold(func(h *Hold) bool {
 		claim := f.ClaimOf(h)
-		readsLock := h.Key == f.LockAt(request) || claim.asks(e)
+		readsLock := f.IsOn(request, h.Key) || claim.asks(e)
 		return readsLock && f.PreviousRequest(h.Acquire) == e
 	})
 }
@@ -197,7 +197,7 @@ func (f *Facts) writesOnlyWhileHeld(h *Hold, event int) bool {
 func (f *Facts) leadsToCheckedWork(event int) bool {
 	action, h := f.ActionAt(event)
 	if f.IsRefused(event) {
-		h = f.FindHold(func(h *Hold) bool { return h.Key == f.LockAt(event) })
+		h = f.FindHold(func(h *Hold) bool { return f.IsOn(event, h.Key) })
 	}
 	if action == Acquires || (action == NoAction && h != nil) {
 		return h.Ending == Released && f.guardOf(h) == guardsChecked
@@ -221,7 +221,7 @@ func (f *Facts) sitesAfter(event int, key trace.Key) map[trace.Hash]int {
 	sites := map[trace.Hash]int{}
 	for i := end - 1; i > event; i-- {
 		e := &f.Events[i]
-		if e.Worker == worker && e.Kind != trace.Note && f.LockAt(i) != key && !e.Got(trace.NoScript) {
+		if e.Worker == worker && e.Kind != trace.Note && !f.IsOn(i, key) && !e.Got(trace.NoScript) {
 			sites[e.Site] = i
 		}
 	}

@@ -43,7 +43,7 @@ func (f *Facts) guardOf(h *Hold) (guard Guard) {
 	}
 	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At <= until; i++ {
 		switch e := &f.Events[i]; {
-		case e.Worker != h.Worker || e.IsStartup() || f.LockAt(i) == h.Key:
+		case e.Worker != h.Worker || e.IsStartup() || f.IsOn(i, h.Key):
 		case f.IsChecked(i): // the work may also set a marker, which looks like a lock
 			return guardsChecked
 		case f.IsWork(i):

@@ -161,7 +161,7 @@ func (f *Facts) guardsNothing(h *Hold) bool {
 	for i := h.Acquire + 1; i < h.End; i++ {
 		e := &f.Events[i]
 		onlyReadsRedis := e.Kind == trace.Redis && !e.Write
-		if e.Worker == h.Worker && f.LockAt(i) != h.Key && !onlyReadsRedis {
+		if e.Worker == h.Worker && !f.IsOn(i, h.Key) && !onlyReadsRedis {
 			return false
 		}
 	}
@@ -192,7 +192,7 @@ func (f *Facts) fillsCache(h *Hold) bool {
 		case e.Worker != h.Worker, e.Kind == trace.Note:
 		case e.Write || e.Kind == trace.Output:
 			return false
-		case f.LockAt(i) == h.Key:
+		case f.IsOn(i, h.Key):
 			return reads > 0 && e.Does(trace.Get)
 		default:
 			reads++

@@ -52,7 +52,7 @@ func (f *Facts) Takeover() Takeover {
 func (f *Facts) rivalHadChance(h *Hold, free time.Duration) bool {
 	isOnLock := func(i int) bool {
 		asksForAny := h.IsClaim() && f.LockAt(i).Pattern == h.Key.Pattern
-		return (f.LockAt(i) == h.Key || asksForAny) && f.Events[i].Worker != h.Worker
+		return (f.IsOn(i, h.Key) || asksForAny) && f.Events[i].Worker != h.Worker
 	}
 	if !slices.ContainsFunc(f.Refused, isOnLock) {
 		for i, exit := range f.Exits {

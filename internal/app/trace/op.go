@@ -65,6 +65,7 @@ const (
 	Claim // is a command of Redis that changes nothing if it answers 0, as SADD does
 
 	Compare // is a command of Redis that compares a value before it writes, as DELEX with IFEQ does
+	SetAll  // sets all of its keys or none, as MSETNX does
 )
 
 // Has reports whether the set has any of these verbs.

@@ -40,6 +40,7 @@ var redisVerbs = []verbPattern{
 	{trace.Exists, regexp.MustCompile(`^EXISTS$`)},
 	{trace.TTL, regexp.MustCompile(`TTL$`)},
 	{trace.Set, regexp.MustCompile(`^(SET|[PM]?SETEX|GETSET)$`)},
+	{trace.SetAll, regexp.MustCompile(`^MSET(EX|NX)$`)},
 	{trace.Increment, regexp.MustCompile(`^INCR(BY)?$`)},
 	{trace.Add, regexp.MustCompile(`^([LR]PUSH|[HZ]?(INCR|DECR)\w*|APPEND|XADD)$`)},
 	{trace.Delete, regexp.MustCompile(`^(DEL|UNLINK|DELEX|DELIFEQ)$`)},
@@ -58,7 +59,7 @@ func RedisVerb(command string) trace.Verb { return matchVerbs(redisVerbs, comman
 
 // stringCommands has, for the commands on a field of a hash, the command that does the same to a string.
 var stringCommands = map[string]string{
-	"HGET": "GET", "HEXISTS": "EXISTS", "HSET": "SET", "HMSET": "SET", "HSETEX": "SET", "HSETNX": "SETNX",
+	"HGET": "GET", "HEXISTS": "EXISTS", "HSET": "SET", "HMSET": "SET", "HSETEX": "MSETEX", "HSETNX": "SETNX",
 	"HINCRBY": "INCRBY", "HDEL": "DEL", "HGETDEL": "GETDEL",
 }
 

@@ -1,0 +1,179 @@
+//go:build integration
+
+package goapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/impl"
+)
+
+// design is a lock in the commands of Redis 8 and Valkey 9. Each operation is a list of commands, separated by
+// semicolons, that must all succeed. $last is the reply to the previous one.
+type design struct{ acquire, release, extend string }
+
+const (
+	setKey      = "SET lock:$name $token NX PX $ttl"
+	delexOwn    = "DELEX lock:$name IFEQ $token"
+	setOwn      = "SET lock:$name $token IFEQ $token PX $ttl"
+	setField    = "HSETEX leases FNX PX $ttl FIELDS 1 $name $token"
+	deleteField = "EVAL $deleteOwnField 1 leases $name $token"
+	extendField = "EVAL $extendOwnField 1 leases $name $token $ttl"
+	setBoth     = "MSETEX 2 a:$name $token b:$name $token NX PX $ttl"
+	deleteBoth  = "EVAL $deleteBoth 2 a:$name b:$name $token"
+)
+
+var designScripts = []string{
+	"$deleteOwnField", `if redis.call('HGET', KEYS[1], ARGV[1]) ~= ARGV[2] then return 0 end
+		return redis.call('HDEL', KEYS[1], ARGV[1])`,
+	"$extendOwnField", `if redis.call('HGET', KEYS[1], ARGV[1]) ~= ARGV[2] then return 0 end
+		return redis.call('HPEXPIRE', KEYS[1], ARGV[3], 'FIELDS', 1, ARGV[1])`,
+	"$deleteBoth", `redis.call('DELEX', KEYS[2], 'IFEQ', ARGV[1]) return redis.call('DELEX', KEYS[1], 'IFEQ', ARGV[1])`,
+	"$claimWithFence", `if redis.call('HSETNX', KEYS[1], 'owner', ARGV[1]) == 0 then return 0 end
+		redis.call('HPEXPIRE', KEYS[1], ARGV[2], 'FIELDS', 1, 'owner') return redis.call('HINCRBY', KEYS[1], 'fence', 1)`,
+	"$joinIfEmpty", `if redis.call('HLEN', KEYS[1]) > 0 then return 0 end
+		return redis.call('HSETEX', KEYS[1], 'PX', ARGV[2], 'FIELDS', 1, ARGV[1], 1)`,
+}
+
+type designed struct {
+	design
+	client *redis.Client
+	env    holdfast.Env
+}
+
+func (d design) build(env holdfast.Env) (holdfast.Lock, error) {
+	options := env.Nodes[0].Options()
+	options.MaxRetries, options.ContextTimeoutEnabled = -1, true
+	return &designed{design: d, client: redis.NewClient(options), env: env}, nil
+}
+
+// run returns refused if a command replies with nil, 0, or a list that begins with a number below 1.
+func (l *designed) run(ctx context.Context, operation, token string, refused error) error {
+	var last any
+	for command := range strings.SplitSeq(operation, ";") {
+		values := []string{"$name", l.env.Name, "$token", token, "$ttl", fmt.Sprint(l.env.TTL.Milliseconds())}
+		replacer := strings.NewReplacer(slices.Concat(values, designScripts, []string{"$last", fmt.Sprint(last)})...)
+		var args []any
+		for _, word := range strings.Fields(command) {
+			args = append(args, replacer.Replace(word))
+		}
+		reply, err := l.client.Do(ctx, args...).Result()
+		if list, isList := reply.([]any); isList {
+			reply = list[0]
+		}
+		if number, isNumber := reply.(int64); errors.Is(err, redis.Nil) || isNumber && number < 1 {
+			return refused
+		}
+		if err != nil {
+			return err
+		}
+		last = reply
+	}
+	return nil
+}
+
+func (l *designed) Acquire(ctx context.Context) (holdfast.Lease, error) {
+	lease := &designedLease{lock: l, token: word(), until: time.Now().Add(l.env.TTL * 9 / 10)}
+	if err := l.run(ctx, l.acquire, lease.token, holdfast.ErrNotObtained); err != nil {
+		return nil, err
+	}
+	if l.extend == "" {
+		return lease, nil
+	}
+	return extendableLease{lease}, nil
+}
+
+func (l *designed) Close() error { return l.client.Close() }
+
+type designedLease struct {
+	lock  *designed
+	token string
+	until time.Time
+}
+
+func (l *designedLease) Until() time.Time { return l.until }
+
+func (l *designedLease) Release(ctx context.Context) error {
+	return l.lock.run(ctx, l.lock.release, l.token, impl.ErrNotHeld)
+}
+
+type extendableLease struct{ *designedLease }
+
+func (l extendableLease) Extend(ctx context.Context) error {
+	until := time.Now().Add(l.lock.env.TTL * 9 / 10)
+	err := l.lock.run(ctx, l.lock.extend, l.token, impl.ErrNotHeld)
+	if err == nil {
+		l.until = until
+	}
+	return err
+}
+
+// Correct locks in these commands have no violation of their own, and the others have the one of their bug.
+func TestLocksInNewerCommands(t *testing.T) {
+	const foreignDelete, paused = "ownership: foreign-delete", "pause-at-work"
+	for name, d := range map[string]design{
+		"DELEX":    {setKey, delexOwn, setOwn},
+		"DELIFEQ":  {setKey, "DELIFEQ lock:$name $token", ""},
+		"field":    {setField, deleteField, extendField},
+		"two keys": {setBoth, deleteBoth, ""},
+		"field beside a fence": {
+			"EVAL $claimWithFence 1 lock:$name $token $ttl", "EVAL $deleteOwnField 1 lock:$name owner $token", "",
+		},
+		"token as a field": {"EVAL $joinIfEmpty 1 lock:$name $token $ttl", "HDEL lock:$name $token", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, scenario := range []string{"calm", paused, "holder-dies"} {
+				if got := inSuite(t, scenario, d.build); len(got) > 0 {
+					t.Errorf("%s: %q", scenario, got)
+				}
+			}
+		})
+	}
+	for name, c := range map[string]struct {
+		design
+		scenario, want string
+	}{
+		"DELEX without a condition": {design{setKey, "DELEX lock:$name", ""}, paused, foreignDelete},
+		"digest of any holder": {
+			design{setKey, "DIGEST lock:$name; DELEX lock:$name IFDEQ $last", ""}, paused, foreignDelete,
+		},
+		"one token": {
+			design{"SET lock:$name me NX PX $ttl", "DELEX lock:$name IFEQ me", ""}, paused, "ownership: shared-token",
+		},
+		"HDEL":             {design{setField, "HDEL leases $name", ""}, paused, foreignDelete},
+		"HGETDEL":          {design{setField, "HGETDEL leases FIELDS 1 $name", ""}, paused, foreignDelete},
+		"DEL of both keys": {design{setBoth, "DEL a:$name b:$name", ""}, paused, foreignDelete},
+		"HSETEX without FNX": {
+			design{strings.Replace(setField, "FNX", "", 1), deleteField, ""}, "calm", "ownership: foreign-overwrite",
+		},
+		"seconds for milliseconds": {
+			design{strings.Replace(setField, "PX", "EX", 1), deleteField, ""}, "holder-dies", "liveness: no-grant",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := inSuite(t, c.scenario, c.build); !slices.Contains(got, c.want) {
+				t.Errorf("%q, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+// A node loses power right after a grant. Only a lock that has waited for the disk keeps the next client out.
+func TestWaitAOFBeforeALossOfPower(t *testing.T) {
+	for acquire, want := range map[string]bool{setKey: true, setKey + "; WAITAOF 1 0 2000": false} {
+		d := design{acquire: acquire, release: delexOwn}
+		got := violations(t, holdfast.Config{Scenarios: []string{"testdata/power-loss.yaml"}, New: d.build})
+		if slices.Contains(got, "exclusion: broken") != want {
+			t.Errorf("%s: %q", acquire, got)
+		}
+	}
+}
