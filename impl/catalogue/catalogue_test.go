@@ -61,7 +61,7 @@ func TestEntries(t *testing.T) {
 			continue // on servers of its own: impl/baselines
 		}
 		if slices.Contains(e.Needs, impl.NeedDelex) {
-			continue // miniredis lacks that command: TestDelexLocks in package campaign
+			continue // miniredis lacks that command: see TestDelexLocks in tests/goapi
 		}
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()

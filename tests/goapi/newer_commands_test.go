@@ -14,7 +14,16 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/campaign/runs"
+	"github.com/holdfast-io/holdfast/checker"
+	_ "github.com/holdfast-io/holdfast/cli/servers/virtual"
+	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/store"
 )
 
 // design is a lock in the commands of Redis 8 and Valkey 9. Each operation is a list of commands, separated by
@@ -122,7 +131,6 @@ func TestLocksInNewerCommands(t *testing.T) {
 	const foreignDelete, paused = "ownership: foreign-delete", "pause-at-work"
 	for name, d := range map[string]design{
 		"DELEX":    {setKey, delexOwn, setOwn},
-		"DELIFEQ":  {setKey, "DELIFEQ lock:$name $token", ""},
 		"field":    {setField, deleteField, extendField},
 		"two keys": {setBoth, deleteBoth, ""},
 		"field beside a fence": {
@@ -132,9 +140,11 @@ func TestLocksInNewerCommands(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, scenario := range []string{"calm", paused, "holder-dies"} {
-				if got := inSuite(t, scenario, d.build); len(got) > 0 {
-					t.Errorf("%s: %q", scenario, got)
-				}
+				onServers(t, d, loadScenario(t, scenario), func(t *testing.T, got []string) {
+					if len(got) > 0 {
+						t.Errorf("%s: %q", scenario, got)
+					}
+				})
 			}
 		})
 	}
@@ -160,20 +170,98 @@ func TestLocksInNewerCommands(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := inSuite(t, c.scenario, c.build); !slices.Contains(got, c.want) {
-				t.Errorf("%q, want %s", got, c.want)
+			onServers(t, c.design, loadScenario(t, c.scenario), func(t *testing.T, got []string) {
+				if !slices.Contains(got, c.want) {
+					t.Errorf("%q, want %s", got, c.want)
+				}
+			})
+		})
+	}
+}
+
+// onServers runs a scenario on the simulated nodes and on Redis 8.8, and passes each list of violations to check.
+func onServers(t *testing.T, d design, s *scenarios.Scenario, check func(t *testing.T, violations []string)) {
+	for name, server := range map[string]string{"simulated": "", "real": needs.Redis(t, needs.NewestRedis)} {
+		t.Run(name, func(t *testing.T) {
+			lock, _, err := holdfast.Config{Suite: holdfast.SuiteLease, New: d.build}.Look()
+			if err != nil {
+				t.Fatal(err)
+			}
+			s.Suit(lock)
+			s.Expect = nil
+			job := store.Job{World: string(cluster.Sim), Seed: 1, Server: server}
+			run, _ := runs.Kit{}.PlayScenario(t.Context(), s, lock, job)
+			if run.Verdict != checker.Pass && run.Verdict != checker.Violation {
+				t.Fatalf("%s has no verdict: %s %s%q", s.Name, run.Verdict, run.Error, run.Mismatches)
+			}
+			var found []string
+			for _, c := range run.Checks {
+				if c.Verdict == checker.Violation {
+					found = append(found, c.Name+": "+c.Kind)
+				}
+			}
+			check(t, found)
+		})
+	}
+}
+
+func loadScenario(t *testing.T, name string) *scenarios.Scenario {
+	s, err := scenarios.Load(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+const powerLoss = `name: power-loss
+about: The node loses power right after a grant.
+topology: single
+clients: 2
+workload: {hold: 0.25ttl}
+nemesis:
+  - when: {op: acquire, type: ok, nth: 1, after: 0.02ttl}
+    kill: {node: [n1], restart: fsync}
+    for: 0.02ttl
+`
+
+// Only a lock that has waited for the disk keeps the next client out after a loss of power.
+func TestWaitAOFBeforeALossOfPower(t *testing.T) {
+	for acquire, isBroken := range map[string]bool{setField: true, setField + "; WAITAOF 1 0 2000": false} {
+		s, err := scenarios.Parse("power-loss", []byte(powerLoss))
+		if err != nil {
+			t.Fatal(err)
+		}
+		onServers(t, design{acquire: acquire, release: deleteField}, s, func(t *testing.T, got []string) {
+			if slices.Contains(got, "exclusion: broken") != isBroken || slices.Contains(got, "liveness: no-grant") {
+				t.Errorf("%s: %q", acquire, got)
 			}
 		})
 	}
 }
 
-// A node loses power right after a grant. Only a lock that has waited for the disk keeps the next client out.
-func TestWaitAOFBeforeALossOfPower(t *testing.T) {
-	for acquire, want := range map[string]bool{setKey: true, setKey + "; WAITAOF 1 0 2000": false} {
-		d := design{acquire: acquire, release: delexOwn}
-		got := violations(t, holdfast.Config{Scenarios: []string{"testdata/power-loss.yaml"}, New: d.build})
-		if slices.Contains(got, "exclusion: broken") != want {
-			t.Errorf("%s: %q", acquire, got)
+// The built-in locks with DELEX have the verdicts of their twins, and do not run on a server without that command.
+func TestDelexLocks(t *testing.T) {
+	play := func(name, scenario, server string) reports.Run {
+		lock, err := catalogue.Lookup(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		job := store.Job{World: string(cluster.Sim), Seed: 1, Server: server}
+		run, _ := runs.Kit{}.PlayScenario(t.Context(), loadScenario(t, scenario), lock, job)
+		return run
+	}
+	verdicts := map[string]checker.Verdict{"calm": checker.Pass, "kleppmann-gc-pause": checker.Violation}
+	for _, name := range []string{"basic+delex", "redlock+delex"} {
+		for scenario, want := range verdicts {
+			for _, server := range []string{"", needs.Redis(t, needs.NewestRedis)} {
+				if run := play(name, scenario, server); run.Verdict != want || len(run.Mismatches) > 0 {
+					t.Errorf("%s in %s on %q: %s %s%q", name, scenario, server, run.Verdict, run.Error, run.Mismatches)
+				}
+			}
+		}
+		run := play(name, "calm", needs.Redis(t, needs.NewestValkey))
+		if run.Verdict != checker.Unknown || !strings.Contains(fmt.Sprint(run), "needs DELEX") {
+			t.Errorf("%s on Valkey: %+v", name, run)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package redisadmin
 
 import (
+	"context"
 	"strconv"
 	"time"
 )
@@ -18,6 +19,12 @@ func NodeArguments(minReplicas, maxLag int) []string {
 		args = append(args, "--min-replicas-to-write", strconv.Itoa(minReplicas), "--min-replicas-max-lag", strconv.Itoa(maxLag))
 	}
 	return args
+}
+
+// SyncEveryWrite makes a node sync its append-only file before each reply. With the settings of [NodeArguments], a
+// WAITAOF would wait forever.
+func SyncEveryWrite(ctx context.Context, c Conn) error {
+	return c.Do(ctx, "CONFIG", "SET", "appendfsync", "always").Err()
 }
 
 const (

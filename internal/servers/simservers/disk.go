@@ -1,6 +1,7 @@
 package simservers
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -15,12 +16,14 @@ import (
 type disk struct {
 	second int64
 	sizes  map[string]int64
+	// isCurrent is true if the node syncs every write, so that it loses none.
+	isCurrent bool
 }
 
 // sync is called before each turn, when nothing has been written since the last one.
 func (n *node) sync() {
 	second := n.net.now / int64(time.Second)
-	if second == n.disk.second {
+	if second == n.disk.second || n.disk.isCurrent {
 		return
 	}
 	n.disk = disk{second: second, sizes: map[string]int64{}}
@@ -30,6 +33,16 @@ func (n *node) sync() {
 			if info, err := os.Stat(filepath.Join(n.dir, path)); err == nil {
 				n.disk.sizes[filepath.Join(n.dir, path)] = info.Size()
 			}
+		}
+	}
+}
+
+// syncEveryWrite changes the nodes to appendfsync always, because a client waits for their disks. A node that does
+// not respond gets that setting at a later WAITAOF.
+func (w *World) syncEveryWrite() {
+	for _, n := range w.traced {
+		if redisadmin.SyncEveryWrite(context.Background(), n.server) == nil {
+			n.disk = disk{isCurrent: true}
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/cluster"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 	"github.com/holdfast-io/holdfast/internal/servers/redisadmin"
 )
 
@@ -137,6 +138,7 @@ func (w *World) Flush(ctx context.Context, name string, scriptsOnly bool) error 
 
 // Evict implements [cluster.Evicter].
 func (w *World) Evict(ctx context.Context, name, key string) (found bool, err error) {
+	key, _, _ = hashfields.Cut(key) // a server evicts whole keys
 	err = w.onNode(name, func(n *node) error {
 		if n.replica && w.cfg.Topology == cluster.RedisCluster { // it would redirect the DEL
 			return nil

@@ -90,6 +90,9 @@ func (s *session) execute(r sim.Request) {
 	if r.Strike != nil {
 		s.strike = r.Strike
 	}
+	if r.Name == "WAITAOF" {
+		n.world.syncEveryWrite()
+	}
 	x := &execution{Request: r, session: s}
 	n.current = x
 	defer func() { n.current = nil }()
