@@ -25,7 +25,8 @@ func (w *World) Contents(keys ...string) (contents map[string]string, ok bool) {
 		for _, key := range names {
 			if s := n.stateOf(key); s.kind != "" {
 				expires := s.deadline != 0 || len(s.hash) > 0 && len(s.fieldDeadlines) == len(s.hash)
-				contents[key] += fmt.Sprintf("%d %s %t\n%s\n", n.db.number, s.kind, expires, strings.Join(s.elements(), "\n"))
+				elements := strings.Join(s.elements(), "\n")
+				contents[key] += fmt.Sprintf("%d %s %t\n%s\n", n.db.number, s.kind, expires, elements)
 				ok = ok && s.stream == nil
 			}
 		}

@@ -62,9 +62,10 @@ var (
 	fieldPairs = sequence(one("FIELDS"), counted(leaseFields, token))
 	aField     = one(leaseFields...)
 	when       = maybe(one("NX", "XX", "GT", "LT"))
+	aDigest    = one(digestOf("token-1"), strings.ToUpper(digestOf("token-2")), digestOf("12"), "x")
 	comparison = oneOf(
 		sequence(one("IFEQ", "IFNE", "ifeq"), token),
-		sequence(one("IFDEQ", "IFDNE"), one(digestOf("token-1"), strings.ToUpper(digestOf("token-2")), digestOf("12"), "x")),
+		sequence(one("IFDEQ", "IFDNE"), aDigest),
 	)
 )
 
@@ -95,7 +96,9 @@ var ownCommands = map[string][]command{
 		{"DIGEST", []part{anyKey}}, {"HTTL", []part{hash, fields}}, {"HEXPIRETIME", []part{hash, fields}},
 		{"MSETEX", []part{one("0", "2", "x"), str, token}},
 		{"HPEXPIRE", []part{hash, millis, fields, words("NX", "WHAT", "FIELDS 1 a")}},
-		{"HSETEX", []part{hash, fieldPairs, maybe(one("FNX")), maybe(one("FXX")), words("PX 100", "KEEPTTL", "PERSIST")}},
+		{"HSETEX", []part{
+			hash, fieldPairs, maybe(one("FNX")), maybe(one("FXX")), words("PX 100", "KEEPTTL", "PERSIST"),
+		}},
 		{"HGETEX", []part{hash, fields, words("PX 100", "PERSIST", "KEEPTTL", "FNX")}},
 		{"HPTTL", []part{hash, one("FIELDS", "WHAT"), one("0", "1", "2", "x"), aField}},
 	},
@@ -168,7 +171,8 @@ func (p *pair) runWithFields(steps []step) string {
 			d = p.do(s.Args...)
 		}
 		if d == "" && !p.sess.tx.open {
-			d = p.do("HGETALL", "hash") + p.do(append([]string{"HPEXPIRETIME", "hash", "FIELDS", "3"}, leaseFields...)...)
+			deadlines := append([]string{"HPEXPIRETIME", "hash", "FIELDS", "3"}, leaseFields...)
+			d = p.do("HGETALL", "hash") + p.do(deadlines...)
 		}
 		if d != "" {
 			_ = p.do("DISCARD") // for the next attempt

@@ -40,7 +40,8 @@ var (
 	// Valkey also lets XX be combined with GT or LT.
 	hExpireSyntax = fieldSyntax{
 		step: 1, groups: [][]string{{"NX", "XX"}, {"NX", "GT", "LT"}},
-		conflict: "ERR Multiple condition flags specified", badCount: "ERR Parameter `numFields` should be greater than 0",
+		conflict: "ERR Multiple condition flags specified",
+		badCount: "ERR Parameter `numFields` should be greater than 0",
 	}
 	hGetExSyntax = fieldSyntax{step: 1, timeless: "PERSIST", badCount: "ERR invalid number of fields"}
 	// NX and XX are Valkey's, and apply to the key.

@@ -19,8 +19,8 @@ func outdatedServer(lock impl.Spec, versions map[string]string) string {
 			continue
 		}
 		if hasDelex := product == "redis" && (major > 8 || major == 8 && minor >= 4); !hasDelex {
-			return fmt.Sprintf("the lock %s needs DELEX, which %s %s lacks: use Redis 8.4 or later, or the simulated nodes",
-				lock.Name, product, versions[product])
+			return fmt.Sprintf("the lock %s needs DELEX, which %s %s lacks: "+
+				"use Redis 8.4 or later, or the simulated nodes", lock.Name, product, versions[product])
 		}
 	}
 	return ""

@@ -17,7 +17,7 @@ import (
 func Advanced() []impl.Spec {
 	return []impl.Spec{
 		fairEntry(), rwEntry(), semaphoreEntry(), clientTimeEntry(), waitEntry(), transactionEntry(), signalEntry(), pubsubEntry(),
-		withDelex(Basic(), basic.NewWithDelex, "SET NX PX, and DELEX IFEQ to release, as the Redis documentation has it today"),
+		withDelex(Basic(), basic.NewWithDelex, "SET NX PX, and DELEX IFEQ to release, as in the Redis documentation"),
 		withDelex(Redlock(), redlock.NewWithDelex, "redlock that releases its votes with DELEX IFEQ"),
 	}
 }

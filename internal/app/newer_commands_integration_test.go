@@ -56,7 +56,8 @@ func TestLocksInNewerCommands(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			quick := search.Search{Options: options.Options{Quick: true}}
-			if findings, _ := runSearch(t, nodeApp(work, node.paidOnce, false), quick); !slices.Equal(bugs(findings), []string{c.want}) {
+			findings, _ := runSearch(t, nodeApp(work, node.paidOnce, false), quick)
+			if !slices.Equal(bugs(findings), []string{c.want}) {
 				t.Errorf("the bugs are %q, want %s", bugs(findings), c.want)
 			}
 			if findings, report := runSearch(t, nodeApp(work, node.paidOnce, true), quick); report.ExitCode != 0 {

@@ -48,7 +48,8 @@ var designScripts = []string{
 		return redis.call('HPEXPIRE', KEYS[1], ARGV[3], 'FIELDS', 1, ARGV[1])`,
 	"$deleteBoth", `redis.call('DELEX', KEYS[2], 'IFEQ', ARGV[1]) return redis.call('DELEX', KEYS[1], 'IFEQ', ARGV[1])`,
 	"$claimWithFence", `if redis.call('HSETNX', KEYS[1], 'owner', ARGV[1]) == 0 then return 0 end
-		redis.call('HPEXPIRE', KEYS[1], ARGV[2], 'FIELDS', 1, 'owner') return redis.call('HINCRBY', KEYS[1], 'fence', 1)`,
+		redis.call('HPEXPIRE', KEYS[1], ARGV[2], 'FIELDS', 1, 'owner')
+		return redis.call('HINCRBY', KEYS[1], 'fence', 1)`,
 	"$joinIfEmpty", `if redis.call('HLEN', KEYS[1]) > 0 then return 0 end
 		return redis.call('HSETEX', KEYS[1], 'PX', ARGV[2], 'FIELDS', 1, ARGV[1], 1)`,
 }

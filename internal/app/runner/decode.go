@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/files/secret"
 	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
@@ -194,6 +195,12 @@ func cutField(reported string) (key, field string, isField bool) {
 func decodeKey(reported string, redact func(string) string) trace.Key {
 	key := trace.Key{
 		Name: trace.Escape(nameOf(reported)), Pattern: trace.Escape(keyPattern(reported)), Shown: redact(reported),
+	}
+	if hash, field, isField := cutField(reported); isField {
+		key.Field = trace.HashOf(field)
+		if secret.IsName(hash) { // as in the text of a command
+			key.Shown = redact(hashfields.Name(hash, secret.Word))
+		}
 	}
 	key.Dated = strings.Contains(reported, trace.Epoch.Format("2006")) || timestamp.MatchString(reported)
 	if m := databaseSuffix.FindStringSubmatch(reported); m != nil {

@@ -12,6 +12,8 @@ type Key struct {
 	// Name may contain secrets, and must not be reported.
 	Name     string
 	Database int `json:",omitempty"`
+	// Field identifies a field with a TTL, which counts as a key of its own. Name is then that of its hash.
+	Field Hash `json:",omitempty"`
 	// Pattern is equal for keys that differ only in an ID. It must not be reported either.
 	Pattern string `json:",omitempty"`
 	// Dated is true if the name contains the time of day or the date.

@@ -9,15 +9,15 @@ import (
 
 var (
 	// options are the keywords among the arguments of common commands.
-	options = set("NX XX EX PX EXAT PXAT GET KEEPTTL MATCH COUNT BLOCK STREAMS GROUP LEFT RIGHT LIMIT WITHSCORES FIELDS " +
-		"FNX FXX IFEQ IFNE IFDEQ IFDNE")
+	options = set("NX XX EX PX EXAT PXAT GET KEEPTTL MATCH COUNT BLOCK STREAMS GROUP LEFT RIGHT LIMIT " +
+		"WITHSCORES FIELDS FNX FXX IFEQ IFNE IFDEQ IFDNE")
 	// lifetimes are followed by a time.
 	lifetimes = set("EX PX EXAT PXAT")
 	// valueless are the commands that have only keys, fields and numbers as their arguments.
 	valueless = set("MGET HGET HMGET HDEL HEXISTS DEL UNLINK EXISTS WATCH RENAME EXPIRE PEXPIRE EXPIREAT PEXPIREAT INCRBY DECRBY HINCRBY LRANGE ZRANGE BLPOP BRPOP")
 	// onOneKey are the commands that store all their further arguments in their key.
-	onOneKey = set("SET SETNX SETEX PSETEX GETSET APPEND HSET HSETNX HMSET LPUSH RPUSH SADD ZADD XADD JSON.SET PUBLISH " +
-		"HSETEX DELEX DELIFEQ")
+	onOneKey = set("SET SETNX SETEX PSETEX GETSET APPEND HSET HSETNX HMSET LPUSH RPUSH SADD ZADD XADD " +
+		"JSON.SET PUBLISH HSETEX DELEX DELIFEQ")
 	// statuses are the replies that only the server makes up.
 	statuses = set("OK QUEUED PONG")
 )

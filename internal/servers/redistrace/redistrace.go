@@ -90,7 +90,9 @@ func Positions(ctx context.Context, c redisadmin.Conn) (map[string]keyspace.Posi
 }
 
 // emit reports the state of one key after a command. calls are the commands of a script.
-func (n *Node) emit(c keyspace.Command, client string, id keyspace.ID, k *keyspace.Key, reply string, calls ...[]string) {
+func (n *Node) emit(
+	c keyspace.Command, client string, id keyspace.ID, k *keyspace.Key, reply string, calls ...[]string,
+) {
 	ev := history.Server{Client: client, Cmd: c.Name, Reply: reply}
 	_, ev.Compares = resp.Comparand(c.Name, c.Args)
 	if c.Args != nil && !keyspace.IsScript(c.Name) {

@@ -46,7 +46,8 @@ func SystemRedis(t *testing.T, version string) string {
 	Programs(t, "redis-server")
 	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
 		server := filepath.Join(dir, "redis-server")
-		if out, err := exec.Command(server, "--version").Output(); err == nil && bytes.Contains(out, []byte("v="+version+" ")) {
+		out, err := exec.Command(server, "--version").Output()
+		if err == nil && bytes.Contains(out, []byte("v="+version+" ")) {
 			return server
 		}
 	}
