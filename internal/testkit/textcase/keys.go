@@ -46,9 +46,11 @@ func (c change) report(at time.Duration, worker int) history.Server {
 	if worker > 0 {
 		s.Client = fmt.Sprint("c", worker)
 	}
-	if c.deadline != 0 {
+	switch {
+	case c.command == history.Expired: // it names the last owner of a key that is gone
+	case c.deadline != 0:
 		s.PTTL = (c.deadline - at).Milliseconds()
-	} else if c.exists {
+	case c.exists:
 		s.PTTL = trace.Persistent
 	}
 	return s
