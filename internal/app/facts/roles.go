@@ -121,7 +121,7 @@ func (l *Learner) countChanges(f *Facts) {
 		if u == nil || !existed {
 			continue
 		}
-		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script)
+		isPlainWrite := a.ByWorker() && !a.Exclusive && !a.Verb.Has(trace.Read|trace.Script|trace.Compare)
 		if isPlainWrite && a.PTTL == trace.Persistent {
 			u.changed = true
 			u.passed = u.passed || f.isFromOtherProgram(a)
@@ -145,7 +145,8 @@ func (l *Learner) countConsultations(f *Facts) {
 			continue
 		}
 		e := &f.Events[a.Event]
-		isBlind := a.Verb.Has(trace.Delete) || (a.Verb.Has(trace.Set) && e.Does(trace.Idempotent))
+		isPlainDelete := a.Verb&(trace.Delete|trace.Compare) == trace.Delete
+		isBlind := isPlainDelete || (a.Verb.Has(trace.Set) && e.Does(trace.Idempotent))
 		isShared := cmp.Or(users[a.Key], e.Worker) != e.Worker
 		u.consulted = u.consulted || !isBlind || isShared
 		users[a.Key] = e.Worker
@@ -160,7 +161,7 @@ func (f *Facts) guardsNothing(h *Hold) bool {
 	for i := h.Acquire + 1; i < h.End; i++ {
 		e := &f.Events[i]
 		onlyReadsRedis := e.Kind == trace.Redis && !e.Write
-		if e.Worker == h.Worker && f.LockAt(i) != h.Key && !onlyReadsRedis {
+		if e.Worker == h.Worker && !f.IsOn(i, h.Key) && !onlyReadsRedis {
 			return false
 		}
 	}
@@ -191,7 +192,7 @@ func (f *Facts) fillsCache(h *Hold) bool {
 		case e.Worker != h.Worker, e.Kind == trace.Note:
 		case e.Write || e.Kind == trace.Output:
 			return false
-		case f.LockAt(i) == h.Key:
+		case f.IsOn(i, h.Key):
 			return reads > 0 && e.Does(trace.Get)
 		default:
 			reads++
