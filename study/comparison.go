@@ -37,15 +37,15 @@ func Comparison(ctx context.Context, w io.Writer, o Options) error {
 	}
 	c := comparison{page: &page{}, seeds: o.Seeds, answers: map[string]*bounds.Result{}, notRun: map[note][]string{}}
 	var err error
-	o.Planned, o.Seeds = nil, speedSeeds
-	if c.quick, err = Gather(ctx, fast, o); err != nil {
-		return err
-	}
-	o.Seeds = c.seeds
+	o.Planned = nil
 	if c.book, err = Gather(ctx, cases, o); err != nil {
 		return err
 	}
 	if err := c.searchBounds(ctx, o.Done); err != nil {
+		return err
+	}
+	o.Seeds = speedSeeds
+	if c.quick, err = Gather(ctx, fast, o); err != nil {
 		return err
 	}
 	c.write()

@@ -57,7 +57,10 @@ func faultCases() []faultCase {
 // durable is why an acknowledged grant cannot be lost with one server.
 const durable = "a grant is acknowledged only after a majority has written it to disk"
 
-// systems returns the rows of the tables. All locks but the last issue fencing tokens.
+// unfenced is why a guarded resource was not tested.
+const unfenced = "the lock has no fencing token"
+
+// systems returns the rows of the tables.
 func systems() []system {
 	return []system{
 		{Name: "one Redis", Lock: "basic+fence", Topology: cluster.Single, About: "SET NX PX with a random token, a compare-and-delete script, and a counter as the fencing token"},
@@ -67,6 +70,13 @@ func systems() []system {
 			Instead: map[string]string{serverForgets: "cluster-failover"}},
 		{Name: "Redlock", Lock: "redlock+fence", Topology: cluster.Independent, About: "Redlock on five independent Redis servers; the fencing token is the highest counter among the nodes that granted",
 			Instead: map[string]string{serverClock: "kleppmann-clock-jump"}},
+		{Name: "one Redis 8, DELEX", Lock: "basic+delex", Topology: cluster.Single,
+			About:   "SET NX PX, and DELEX IFEQ to release, as the Redis documentation has it today; no fencing token",
+			Instead: map[string]string{pausedGuarded: ""}, Absent: map[string]string{pausedGuarded: unfenced}},
+		{Name: "Redlock, DELEX", Lock: "redlock+delex", Topology: cluster.Independent,
+			About:   "the same on five independent servers",
+			Instead: map[string]string{serverClock: "kleppmann-clock-jump", pausedGuarded: "", clientsApart: ""},
+			Absent:  map[string]string{pausedGuarded: unfenced, clientsApart: unfenced}},
 		{Name: "etcd", Lock: "etcd", About: "client v3's concurrency.Mutex on three servers; the fencing token is the revision",
 			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: durable}},
 		{Name: "ZooKeeper", Lock: "zookeeper", About: "the sequential ephemeral recipe on three servers; the fencing token is the czxid",
@@ -75,7 +85,7 @@ func systems() []system {
 			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: "a grant is acknowledged only after it is written to disk"}},
 		{Name: "PostgreSQL advisory lock", Lock: "postgres-advisory", About: "pg_advisory_lock: held by a connection, with no TTL and no fencing token",
 			Instead: map[string]string{serverForgets: "", serverClock: "", pausedGuarded: ""},
-			Absent:  map[string]string{serverForgets: "the lock lives in the server's memory and ends with its connections", serverClock: "the lock has no TTL", pausedGuarded: "the lock has no fencing token"}},
+			Absent:  map[string]string{serverForgets: "the lock lives in the server's memory and ends with its connections", serverClock: "the lock has no TTL", pausedGuarded: unfenced}},
 	}
 }
 
