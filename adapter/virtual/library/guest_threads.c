@@ -117,6 +117,11 @@ static long clone_thread(ucontext_t *call, const long arguments[6]) {
 static long clone_process(ucontext_t *call, const long arguments[6]) {
 	long flags = arguments[0];
 	if (flags & ~(CLONE_VM | CLONE_VFORK | CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CSIGNAL)) return -EINVAL;
+	if (!application()) { // the child would leave virtual time, which a guest cannot
+		static const char why[] = "holdfast: this Go or static program cannot start a child process in virtual time\n";
+		KERNEL(SYS_write, 2, why, sizeof why - 1);
+		_exit(126);
+	}
 	int forking = self;
 	has_forked = 1;
 	pid_t child = fork();
