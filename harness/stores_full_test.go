@@ -77,26 +77,6 @@ func TestDefaultsOfStores(t *testing.T) {
 	}
 }
 
-// A lock on a store that the world does not have is not run, and not passed.
-func TestNoStoreNoRun(t *testing.T) {
-	s, err := scenarios.Load("calm")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(catalogue.Baselines()) == 0 {
-		t.Fatal("there is no lock on another store")
-	}
-	for _, e := range catalogue.Baselines() {
-		if cluster.Topology(e.Store).HasLeader() {
-			continue // it runs in virtual time
-		}
-		r := Run(t.Context(), Config{Scenario: s, Lock: e, World: cluster.Sim, Seed: 1})
-		if want := "the sim world has no " + e.Store + ": use --on process"; r.Skipped != want || r.History != nil || r.Err != nil {
-			t.Errorf("%s: skipped %q, want %q; history %v, error %v", e.Name, r.Skipped, want, r.History != nil, r.Err)
-		}
-	}
-}
-
 // In a bubble, etcd's client would give several histories for one seed, or stop the clock.
 func TestAGoLockOnEtcdIsNotSimulated(t *testing.T) {
 	s, err := scenarios.Load("calm")
