@@ -69,14 +69,17 @@ func TestParityOfEtcd(t *testing.T) {
 			jobs, virtual = append(jobs, j), append(virtual, r)
 		}
 	}
-	real, histories := runParallel(t.TempDir(), jobs, 8)
+	real, histories := runParallel(t.TempDir(), jobs, 4)
 	table, compared := []string{"scenario\tvirtual time\treal time\tstall"}, 0
 	for i, j := range jobs {
 		if _, lacks := unsupported(real[i]); lacks {
 			continue
 		}
 		compared++
-		stall, explained := "", outcome(virtual[i]) == outcome(real[i]) && real[i].Error == ""
+		// Here the scenario expects either verdict, because the client checks its lease only once a second.
+		isChance := j.Scenario == "partition-holder" && asExpected(i, virtual[i]) && asExpected(i, real[i])
+		isSame := outcome(virtual[i]) == outcome(real[i]) && real[i].Error == ""
+		stall, explained := "", isSame || isChance
 		if !explained {
 			stall, explained = explainingStall(real[i], histories[i])
 		}

@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +35,23 @@ const mysqlSchema = `CREATE DATABASE shop; USE shop; ` + mysqlSeats + `;
 	CREATE TRIGGER audit AFTER INSERT ON audited FOR EACH ROW UPDATE seats SET n = n + 1 WHERE id = 2;
 	CREATE TABLE volatile (id int) ENGINE = MEMORY; INSERT INTO volatile VALUES (4);
 	CREATE DEFINER = production@'10.%' VIEW kept AS SELECT id FROM volatile;
+	CREATE TABLE audit_log (id int PRIMARY KEY);
+	CREATE PROCEDURE undecided() BEGIN
+		DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END;
+		INSERT INTO audit_log VALUES (1);
+		START TRANSACTION; INSERT INTO audit_log VALUES (2); ROLLBACK;
+		START TRANSACTION; INSERT INTO audit_log VALUES (3);
+		SAVEPOINT a; INSERT INTO audit_log VALUES (4); ROLLBACK TO a;
+		INSERT INTO audit_log VALUES (5), (1);
+		INSERT INTO audit_log VALUES (6);
+		COMMIT; START TRANSACTION; SELECT MAX(id) INTO @id FROM audit_log; ROLLBACK;
+		INSERT INTO audit_log VALUES (7);
+	END;
+	CREATE PROCEDURE heedless() BEGIN
+		DECLARE CONTINUE HANDLER FOR SQLEXCEPTION INSERT INTO audit_log VALUES (9);
+		UPDATE seats SET n = 1 WHERE id = 2;
+	END;
+	CREATE PROCEDURE failing() BEGIN INSERT INTO audit_log VALUES (8); INSERT INTO audit_log VALUES (9), (1); END;
 	CREATE TABLE odd (id binary(16) PRIMARY KEY, flag bit(1), doc json, at timestamp NULL, body longblob, ` +
 	"`a'b` int(5) zerofill) ENGINE = MyISAM"
 
@@ -141,6 +157,11 @@ type withoutReports struct {
 	unread  []byte
 }
 
+func (c *withoutReports) Write(b []byte) (int, error) {
+	c.decoder.Request(b)
+	return c.tcpConn.Write(b)
+}
+
 func (c *withoutReports) Read(b []byte) (int, error) {
 	for len(c.unread) == 0 {
 		n, err := c.tcpConn.Read(b)
@@ -158,10 +179,7 @@ func (c *withoutReports) Read(b []byte) (int, error) {
 // tryMySQL makes one run, in which all sessions ask for a database.
 func tryMySQL(t *testing.T, n *Network, database string, sessions [][]step) (results [][]string, err error) {
 	config := mysqlConfig("tcp", "db.internal:3306", database)
-	config.DialFunc = func(_ context.Context, _, address string) (net.Conn, error) {
-		conn, _, err := n.Dial(address)
-		return &withoutReports{tcpConn: tcpConn{conn}, decoder: wire.NewRowDecoder(wire.MySQL)}, err
-	}
+	config.DialFunc = dialWithoutReports(n, wire.MySQL)
 	synctest.Test(t, func(t *testing.T) {
 		sleepToEpoch()
 		results = runSteps(sessions, func() (func(string) string, func()) { return mysqlSession(t, config) })
@@ -191,6 +209,8 @@ func TestManagedMySQL(t *testing.T) {
 			t.Run("each run starts from the template", func(t *testing.T) { testMySQLReset(t, n) })
 			t.Run("runs repeat", func(t *testing.T) { testMySQLRepeats(t, n) })
 			t.Run("rows", func(t *testing.T) { testMySQLRows(t, n) })
+			t.Run("the rows of a deadlock", func(t *testing.T) { testMySQLDeadlock(t, n) })
+			t.Run("double quotes", func(t *testing.T) { testMySQLQuotes(t, n) })
 			t.Run("obstacles", func(t *testing.T) { testMySQLObstacles(t, n, server) })
 			if server == "MariaDB" {
 				t.Run("no wait for a latch seems too long", func(t *testing.T) { testLatchWatchdog(t, n) })
@@ -273,6 +293,28 @@ var mysqlRowCases = [][2]string{
 		"insert odd(?) a'b at body doc flag"},
 	{"ROLLBACK", ""},
 
+	{"XA START 'a'", ""},
+	{"UPDATE seats SET n = 9 WHERE id = 1", "update seats(1) n rolled back"},
+	{"XA END 'a'", ""},
+	{"XA ROLLBACK 'a'", ""},
+	{"XA START 'b'; UPDATE seats SET n = 10 WHERE id = 1; XA END 'b'; XA PREPARE 'b'", "update seats(1) n rolled back"},
+	{"XA ROLLBACK 'b'", ""},
+	{"XA START 'c'; UPDATE seats SET n = 11 WHERE id = 1; XA END 'c'; XA PREPARE 'c'", "update seats(1) n"},
+	{"XA COMMIT 'c'", ""},
+	{"CALL undecided()", "insert audit_log(1); insert audit_log(2) rolled back; insert audit_log(3); " +
+		"insert audit_log(4) rolled back; insert audit_log(5) rolled back; insert audit_log(6); insert audit_log(7)"},
+	{"CALL failing()", "insert audit_log(8); insert audit_log(9) rolled back"},
+	{"PREPARE take_back FROM 'ROLLBACK'; SET autocommit = 0; SELECT n FROM seats", ""},
+	{"UPDATE seats SET n = 12 WHERE id = 1", "update seats(1) n rolled back"},
+	{"EXECUTE take_back", ""},
+	{"UPDATE seats SET n = 13 WHERE id = 1", "update seats(1) n"},
+	{"LOCK TABLES seats WRITE", ""},
+	{"UPDATE seats SET n = 14 WHERE id = 1", "update seats(1) n rolled back"},
+	{"ROLLBACK; UNLOCK TABLES; SET autocommit = 1", ""},
+	{"BEGIN; UPDATE seats SET n = 15 WHERE id = 1", "update seats(1) n"},
+	{"CREATE TABLE seats (a int)", ", failed"},
+	{"ROLLBACK", ""},
+
 	{"UPDATE users SET id = 6 WHERE id = 5", "update users(6) id; update notes(8) author"},
 	{"DELETE FROM teams WHERE id = 1", "delete teams(1); delete teams(2) lead_id; delete users(0) team; " +
 		"delete users(6) team; update notes(7) author; update notes(8) author"},
@@ -308,6 +350,53 @@ func testMySQLRows(t *testing.T, n *Network) {
 		}
 		return requests
 	})
+}
+
+// testMySQLDeadlock lets a procedure hide the error, so that only the server can know of the rollback.
+func testMySQLDeadlock(t *testing.T, n *Network) {
+	cases := [][2]string{
+		{"BEGIN; UPDATE seats SET n = 1 WHERE id = 1", "update seats(1) n rolled back"},
+		{"BEGIN; UPDATE seats SET n = 2 WHERE id = 2; INSERT INTO audit_log VALUES (1), (2)",
+			"update seats(2) n; insert audit_log(1); insert audit_log(2)"},
+		{"CALL heedless()", "insert audit_log(9)"},
+		{"UPDATE seats SET n = 2 WHERE id = 1; COMMIT", "update seats(1) n"},
+	}
+	wantRows(t, cases, func(statements []string) []trace.Event {
+		_, requests := runWorker(t, n, nil, len(statements), func(_ context.Context, env runner.Env) error {
+			config := mysqlConfig("tcp", "db.internal:3306", "shop")
+			config.DialFunc = env.Dial
+			sessions := [][]step{
+				{{0, statements[0], ""}, {2, statements[2], ""}},
+				{{1, statements[1], ""}, {3, statements[3], ""}},
+			}
+			runSteps(sessions, func() (func(string) string, func()) { return mysqlSession(t, config) })
+			return nil
+		})
+		return requests
+	})
+}
+
+func testMySQLQuotes(t *testing.T, n *Network) {
+	const query = `SELECT "n" FROM seats`
+	_, requests := runWorker(t, n, nil, 3, func(_ context.Context, env runner.Env) error {
+		config := mysqlConfig("tcp", "db.internal:3306", "shop")
+		config.DialFunc = env.Dial
+		first, closeFirst := mysqlSession(t, config)
+		defer closeFirst()
+		first("SET GLOBAL sql_mode = 'ANSI'")
+		second, closeSecond := mysqlSession(t, config)
+		defer closeSecond()
+		first(query)
+		second(query)
+		second("SET sql_mode = ''")
+		second(query)
+		return nil
+	})
+	for i, want := range []string{"SELECT '?' FROM seats", query, "SELECT '?' FROM seats"} {
+		if got := requests[i].Shown; got != want {
+			t.Errorf("request %d: got %q, want %q", i+1, got, want)
+		}
+	}
 }
 
 func testMySQLObstacles(t *testing.T, n *Network, server string) {

@@ -18,7 +18,7 @@ type keyState struct {
 // findGrants derives holds from the tokens that appear in the given keys and disappear from them. It treats
 // each server separately; [Facts.joinQuorums] combines the servers.
 func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts {
-	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}, lockKeys: keys}
+	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}, together: map[int][]trace.Key{}, lockKeys: keys}
 	states := map[trace.Location]*keyState{}
 	for i := range t.Accesses {
 		a := &t.Accesses[i]
@@ -33,6 +33,9 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 		if a.ByWorker() {
 			worker = t.Events[a.Event].Worker
 			f.locks[a.Event] = a.Key
+		}
+		if a.Verb.Has(trace.SetAll | trace.Delete) {
+			f.together[a.Event] = append(f.together[a.Event], a.Key)
 		}
 		if isSetup := worker == 0 && len(f.Holds) == 0; isSetup {
 			state.unowned = a.Tokens
@@ -120,11 +123,12 @@ func (f *Facts) repeatsInVain(event int, h *Hold) bool {
 	return isRepeat && again.Reply != first.Reply
 }
 
-// presentsToken reports whether a script gets a value with which a hold was acquired. A value that the script's
+// presentsToken reports whether a script or a comparison gets a value with which a hold was acquired. A value that its
 // worker has used in its own attempts does not identify the hold. Those may name the keys in another order.
 func (f *Facts) presentsToken(request int, h *Hold) bool {
 	script, acquire := &f.Events[request], &f.Events[h.Acquire]
-	return script.Does(trace.Script) && slices.ContainsFunc(script.Arguments, func(value trace.Hash) bool {
+	checks := script.Does(trace.Script | trace.Compare)
+	return checks && slices.ContainsFunc(script.Arguments, func(value trace.Hash) bool {
 		isOwn := func(e *trace.Event) bool { return e.Worker == script.Worker && slices.Contains(e.Arguments, value) }
 		hasTried := f.Any(func(e *trace.Event) bool { return isOwn(e) && e.Shape == acquire.Shape })
 		hasHeld := f.AnyHold(func(own *Hold) bool { return isOwn(&f.Events[own.Acquire]) })

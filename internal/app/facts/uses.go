@@ -28,8 +28,8 @@ type Use struct {
 // MayWrite reports whether a use is not known to leave the data as it was.
 func (u Use) MayWrite() bool { return !u.Reads && !u.Futile }
 
-// Overwrites reports whether a use is a write that may replace something, which a write with NX cannot.
-func (u Use) Overwrites() bool { return u.Writes && (u.Access == nil || !u.Exclusive) }
+// Overwrites reports whether a use is a write that may replace something, which a conditional write cannot.
+func (u Use) Overwrites() bool { return u.Writes && (u.Access == nil || !u.IsConditional()) }
 
 // changesKey reports whether a key is seen to differ after a use.
 func (u Use) changesKey() bool {
@@ -82,7 +82,7 @@ func usesOfKeys(t *trace.Trace) (all []Use) {
 			continue
 		}
 		e := &t.Events[a.Event]
-		isRefused := e.Got(trace.False) && (a.Exclusive || e.Does(trace.Claim|trace.Take|trace.Delete))
+		isRefused := e.Got(trace.False) && (a.Exclusive || e.Does(trace.Claim|trace.Take|trace.Delete|trace.Compare))
 		u.Futile = isRefused || (a.Verb == trace.Expire && a.Exists()) // as when a framework touches a session
 		u.Reads = a.Verb.Has(trace.Read)
 		u.Writes = !u.Reads && !u.Futile
@@ -90,7 +90,7 @@ func usesOfKeys(t *trace.Trace) (all []Use) {
 			changes[c] = changes[c] || u.changesKey()
 			u.Reads, u.Writes = !changes[c] && !a.Exists(), changes[c]
 		}
-		isConditional := a.Exclusive || (a.Verb.Has(trace.Script|trace.Take|trace.Claim) && !a.Changed)
+		isConditional := a.Exclusive || (a.Verb.Has(trace.Script|trace.Compare|trace.Take|trace.Claim) && !a.Changed)
 		if a.Verb.Has(trace.Read|trace.Expire) || (isConditional && e.Got(trace.False)) {
 			u.Commit = -1
 		}

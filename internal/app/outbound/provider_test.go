@@ -23,6 +23,7 @@ mappings:
     scenarioName: s
     requiredScenarioState: Started
     newScenarioState: up
+  - {request: {url: /tags}, response: {body: "{{request.url}}"}}
 `
 
 // client makes each call on a connection of its own.
@@ -60,6 +61,23 @@ func withClient(t *testing.T, test func(*testing.T, *client)) {
 
 func keyed(path, body string) string { return post(path, body, "Idempotency-Key: k") }
 
+func TestOnlyAStoredAnswerIsMarkedAsReplayed(t *testing.T) {
+	withClient(t, func(t *testing.T, c *client) {
+		for i, request := range []string{keyed("/a", "7"), keyed("/a", "7"), post("/a", "7")} {
+			conn := c.provider.Dial(web, c)
+			conn.Request([]byte(request))
+			_, _ = conn.Write([]byte(request))
+			reply := make([]byte, 4096)
+			n, err := conn.Read(reply)
+			conn.Close()
+			isMarked := strings.Contains(string(reply[:n]), "\r\nIdempotent-Replayed: true\r\n")
+			if isMarked != (i == 1) {
+				t.Errorf("call %d got %q, %v", i+1, reply[:n], err)
+			}
+		}
+	})
+}
+
 func TestSecondCall(t *testing.T) {
 	const stored, reused, order = "200 (stored)", "400 (key reused)", `{"order": 7}`
 	upload := func(boundary string) string {
@@ -72,6 +90,7 @@ func TestSecondCall(t *testing.T) {
 		effects               int
 		untested              string
 	}{
+		"tags that stay":    {post("/tags", ""), post("/tags", ""), "200", 2, "response-template"},
 		"the same key":      {keyed("/a", "7"), keyed("/a", "7"), stored, 1, "honors"},
 		"another body":      {keyed("/a", "7"), keyed("/a", "8"), reused, 1, "honors"},
 		"another path":      {keyed("/a", "7"), keyed("/b", "7"), reused, 1, "honors"},

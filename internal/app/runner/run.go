@@ -102,6 +102,8 @@ type run struct {
 	comparesClock bool
 	// rowTaps are the connections whose server reports rows.
 	rowTaps []*tap
+	// localTimes has what is known about the zones of the times in SQL.
+	localTimes localTimes
 	// stamped are the columns into which the setup has stored the clock of a database.
 	stamped []trace.ColumnName
 	// down is the address of the server that is in an outage, or nil.
@@ -117,7 +119,7 @@ type run struct {
 	isAtLimit  bool
 	// deadlines has the time at which each key expires.
 	deadlines map[trace.Location]time.Duration
-	expiring  map[trace.Location]*expiringKey
+	expiring  map[expiryID]*expiringKey
 }
 
 // Run executes one plan.
@@ -165,7 +167,7 @@ func (a *App) newRun(p plan.Plan, s *Setting) *run {
 	r := &run{
 		app: a, plan: injected, setting: s, pending: injected.Faults, decoder: newDecoder(a.redact),
 		pids: map[string]string{}, owners: map[int]int{}, deadlines: map[trace.Location]time.Duration{},
-		expiring: map[trace.Location]*expiringKey{}, errorLoops: map[repetition]*errorLoop{},
+		expiring: map[expiryID]*expiringKey{}, errorLoops: map[repetition]*errorLoop{},
 	}
 	r.Network, r.provider = s.Network, r.newProvider()
 	r.Remarks = slices.Clone(a.Remarks)

@@ -30,6 +30,8 @@ const (
 // The flags of the server's status.
 const mysqlInTransaction, mysqlMoreResults, mysqlCursorExists, mysqlNoBackslashEscapes = 0x0001, 0x0008, 0x0040, 0x0200
 
+const mariaDBANSIQuotes = 0x8000
+
 // mysqlState is what the next packet of a reply is.
 type mysqlState int
 
@@ -73,6 +75,10 @@ type mysql struct {
 	uploading  bool
 	statements map[uint64]*mysqlStatement
 	pending    []*mysqlCommand
+	// correction applies to the server's next packet.
+	correction mysqlCorrection
+	// reportedANSIQuotes is from holdfast's own server, because the status of MySQL lacks that mode.
+	reportedANSIQuotes bool
 }
 
 func newMySQL() *mysql {
@@ -114,7 +120,9 @@ func (d *mysql) greet(payload []byte) {
 // introduce keeps the capabilities that the client has too.
 func (d *mysql) introduce(f mysqlFields) {
 	own := f.fixed(4)
-	f.bytes(24)
+	f.bytes(4)
+	d.charset = mysqlCollations[f.fixed(1)]
+	f.bytes(19)
 	d.capabilities &= own | f.fixed(4)<<32
 	d.introduced = true
 	d.pending = append(d.pending, &mysqlCommand{state: mysqlLogin, result: &result{query: &query{}}})
@@ -135,9 +143,13 @@ func (d *mysql) send(r *Request, command byte, f mysqlFields) {
 		return
 	case mysqlChangeUser:
 		c.state = mysqlLogin
-		d.reported.abort(true)
+		f.terminated() // the user
+		f.bytes(f.fixed(1))
+		f.terminated() // the database
+		d.charset = mysqlCollations[f.fixed(2)]
+		d.reported.abandon()
 	case mysqlResetConnection:
-		d.reported.abort(true)
+		d.reported.abandon()
 	case mysqlFieldList, mysqlFetch:
 		c.state = mysqlRows
 	case mysqlQuery:
@@ -167,11 +179,15 @@ func (d *mysql) Replies(b []byte) (replies []Reply) {
 	d.received.data = append(d.received.data, b...)
 	for {
 		unread := d.received.data
-		_, payload, ok := d.received.next()
+		sequence, payload, ok := d.received.next()
 		if ok && d.takeReport(payload) {
 			continue
 		}
-		d.reported.pass(unread[:len(unread)-len(d.received.data)])
+		packet := unread[:len(unread)-len(d.received.data)]
+		if corrected := d.correct(payload); corrected != nil {
+			packet, payload = mysqlPacketOf(sequence, corrected), corrected
+		}
+		d.reported.pass(packet)
 		switch {
 		case !ok:
 			return replies
@@ -180,6 +196,7 @@ func (d *mysql) Replies(b []byte) (replies []Reply) {
 		case len(d.pending) > 0 && len(payload) > 0 && d.receive(d.pending[0], payload):
 			replies = d.pending[0].result.appendReply(replies)
 			d.pending = d.pending[1:]
+			d.isUnsettled = d.isUnsettled && len(d.pending) > 0
 		}
 	}
 }
@@ -225,7 +242,7 @@ func (d *mysql) fail(c *mysqlCommand, f mysqlFields) bool {
 		return false
 	}
 	// GET_LOCK reports a deadlock with the same code in MariaDB, and leaves the transaction open.
-	d.failStatement(c.result, code == deadlock && !c.result.tries)
+	d.inTransaction = d.inTransaction && (code != deadlock || c.result.tries)
 	c.result.fail(message, code == lockWaitTimeout || code == lockNowait)
 	return true
 }
@@ -341,5 +358,6 @@ func (d *mysql) readStatus(f mysqlFields, isEOF bool) mysqlStatus {
 		d.reported.idle()
 	}
 	d.backslashes = !status.has(mysqlNoBackslashEscapes)
+	d.ansiQuotes = d.reportedANSIQuotes || status.has(mariaDBANSIQuotes)
 	return status
 }
