@@ -96,7 +96,7 @@ func writeResent(f *facts.Facts) *Evidence {
 	}
 	lost := &f.Events[fault.Event]
 	// A transaction ends with its connection, and a second request to a queue asks for another job.
-	if !lost.Write || lost.InTransaction || lost.Does(trace.Idempotent|trace.Take) {
+	if lost.InTransaction || lost.Does(trace.Idempotent|trace.Take) {
 		return nil
 	}
 	for i := fault.Event + 1; i < len(f.Events); i++ {

@@ -52,9 +52,9 @@ func (f *Facts) classify(u *Use) {
 		u.Class = ClassLock
 		return
 	}
-	u.Class = f.Profile.Classes[u.pattern()]
+	u.Class = f.Profile.Classes[u.Key.Pattern]
 	switch {
-	case u.Access == nil || !u.Verb.Has(trace.Script) || u.changesKey():
+	case !u.Verb.Has(trace.Script) || u.changesKey():
 	case f.asksForLock(u.Event):
 		u.Reads, u.Writes, u.Commit = !u.Writes, false, -1
 		u.Futile = !u.Reads
@@ -63,13 +63,10 @@ func (f *Facts) classify(u *Use) {
 	}
 }
 
-// isLock reports whether the object of a use has the lock that its request touches.
+// isLock reports whether the object of a use has the lock that its request touches. A statement of a holder that
+// changes other tables does not count as touching its claim; see [Facts.addClaimRequest].
 func (f *Facts) isLock(u *Use) bool {
-	lock := f.LockAt(u.Event).Pattern
-	if u.Access == nil {
-		return lock == u.pattern() || isDenied(&f.Events[u.Event])
-	}
-	return f.lockKeys[u.Location] || lock == memberKey(u.Key, "").Pattern
+	return u.Access == nil || f.lockKeys[u.Location] || f.LockAt(u.Event).Pattern == memberKey(u.Key, "").Pattern
 }
 
 // asksForLock reports whether a request with a lock is an attempt to get it, and not the request of a holder.
@@ -78,14 +75,7 @@ func (f *Facts) asksForLock(event int) bool {
 	return !f.HasAcquired(f.Events[event].Worker, event) || f.AnyHold(isAlike)
 }
 
-func (u Use) pattern() string {
-	if u.Access == nil {
-		return tableKey(u.Table).Pattern
-	}
-	return u.Key.Pattern
-}
-
-// trait is a set of things that the runs without faults do with a kind of key or table.
+// trait is a set of things that the runs without faults do with a kind of key.
 type trait int
 
 const (
@@ -147,10 +137,10 @@ func (f *Facts) addTraits(traits map[string]trait, names map[string]string) {
 	}
 	hasLines := f.Any(func(e *trace.Event) bool { return e.Line != "" })
 	wasRefused := map[int]bool{}
-	for _, u := range f.Uses() {
-		e, pattern, isKey := &f.Events[u.Event], u.pattern(), u.Access != nil
+	for _, u := range f.UsesOfKeys() {
+		e, pattern := &f.Events[u.Event], u.Key.Pattern
 		add := func(t trait, holds bool) { traits[pattern] |= t * trait(count(holds)) }
-		add(declaredData, isKey && isDeclared[u.Location])
+		add(declaredData, isDeclared[u.Location])
 		switch {
 		case u.Class == ClassLock:
 			wasRefused[e.Worker] = f.IsRefused(u.Event)
@@ -166,7 +156,7 @@ func (f *Facts) addTraits(traits map[string]trait, names map[string]string) {
 			add(attempted, u.MayWrite())
 		case u.MayWrite():
 			add(batched, true)
-			if isKey && f.outlastsLease(u) {
+			if f.outlastsLease(u) {
 				add(kept, true)
 				add(checked, e.Checked && traits[pattern]&attempted == 0)
 				names[pattern] = u.Key.Shown

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -209,13 +210,12 @@ func requestHash(e *trace.Event) trace.Hash { return 31*e.Content + e.Parameters
 // workHash is [requestHash] without the commands of a pipeline that use a lock, whose tokens always differ.
 func (f *Facts) workHash(event int) (id trace.Hash) {
 	e, lock := &f.Events[event], f.LockAt(event)
-	if lock.IsZero() || e.Parts == nil {
-		return requestHash(e)
-	}
 	for _, part := range e.Parts {
-		id = 31*id + trace.HashOf(part.Shown)*trace.Hash(count(!slices.Contains(part.Objects, lock.Name)))
+		if !lock.IsZero() && !slices.Contains(part.Objects, lock.Name) {
+			id = 31*id + trace.HashOf(part.Shown)
+		}
 	}
-	return id
+	return cmp.Or(id, requestHash(e))
 }
 
 // duplicate skips the writes whose kind is [Profile.Repeatable].

@@ -70,16 +70,12 @@ func showUses(f *facts.Facts) (lines []string) {
 	classes := map[facts.Class]string{
 		facts.ClassAuxiliary: "auxiliary", facts.ClassBroker: "broker", facts.ClassData: "data",
 	}
-	for _, u := range f.Uses() {
+	for _, u := range f.UsesOfKeys() {
 		if u.Class == facts.ClassLock || !f.TouchesLock(u.Event) {
 			continue
 		}
-		name := u.Table
-		if u.Access != nil {
-			name = u.Key.Shown
-		}
 		lines = append(lines, fmt.Sprintf("%s %s (%s), work: %v",
-			describeUses(f, u), name, classes[u.Class], f.IsWork(u.Event)))
+			describeUses(f, u), u.Key.Shown, classes[u.Class], f.IsWork(u.Event)))
 	}
 	return append(lines, "unclear: "+cmp.Or(strings.Join(f.Profile.Unclear, ", "), "none"))
 }

@@ -70,8 +70,11 @@ func (f *Facts) LapseOf(h *Hold) *Lapse {
 // overtakenWrite returns the write of a paused holder that rests on a read from its hold, although a rival has written
 // the data since. It returns -1 if there is none. A worker that only came late would have read that rival's write.
 func (f *Facts) overtakenWrite(h *Hold) int {
+	if !f.WasPaused(h) {
+		return -1
+	}
 	for _, x := range f.Interleavings() {
-		if f.IsDuring(h, x.Read.Event) && f.Events[x.Between.Event].At > h.To && f.WasPaused(h) {
+		if f.IsDuring(h, x.Read.Event) && f.Events[x.Between.Event].At > h.To {
 			return x.Write.Event
 		}
 	}

@@ -28,7 +28,7 @@ type Profile struct {
 	// Others has the keys that are set like locks but serve another purpose, by their pattern.
 	Others map[string]Other `json:",omitempty"`
 
-	// Classes has, by its pattern, the class that a key or a table has if a request uses it together with a lock.
+	// Classes has, by its pattern, the class that a key has if a request uses it together with a lock.
 	Classes map[string]Class `json:",omitempty"`
 	// Unclear names the keys that count as auxiliary, but may be data that is only written together with a lock.
 	Unclear []string `json:",omitempty"`

@@ -155,7 +155,7 @@ func (l *Learner) countConsultations(f *Facts) {
 
 // guardsNothing reports whether a holder releases at once, and meanwhile at most reads from Redis.
 func (f *Facts) guardsNothing(h *Hold) bool {
-	if !h.isQuick() || (f.TouchesLock(h.End) && f.WritesData(h.End)) {
+	if !h.isQuick() || f.WritesData(h.End) {
 		return false
 	}
 	for i := h.Acquire + 1; i < h.End; i++ {

@@ -106,9 +106,9 @@ func (f *Facts) usesOfFilesAndCalls() (all []Use) {
 		case e.Kind.IsCall():
 			all = append(all, Use{Event: i, Reads: !e.Write, Commit: -1})
 		case e.Kind == trace.File && e.Does(trace.Read|trace.Overwrite) && !f.beginsWrite(i):
-			for k, name := range f.FilesOf(i) {
+			for _, name := range f.FilesOf(i) {
 				u := Use{Event: i, File: name, Reads: e.Does(trace.Read), Writes: e.Does(trace.Overwrite), Commit: -1}
-				if u.Writes && k == 0 { // a rename counts as one write
+				if u.Writes {
 					u.Commit = i
 				}
 				all = append(all, u)
