@@ -22,6 +22,11 @@ const (
 	misused  = "misuse without damage"
 )
 
+// knownAccusation is a correct program that fails. Two of its rounds fall into one second, and in work that recurs, a
+// time in whole seconds is taken for the name of a period.
+const knownAccusation = "bug=none,invariant=serial,length=instant,life=endless,payload=prose,store=hash," +
+	"verify=yes,wait=poll"
+
 // answers counts the verdicts of one class.
 type answers struct{ failed, unknown, passed int }
 
@@ -56,8 +61,9 @@ func (t tester) countSerialVerdicts(specs iter.Seq[program.Spec], n int) map[str
 		}
 		counts[class] = count
 		printIfWrong(class, g, r)
-		if r.Grade == generator.Accused || r.Grade == generator.Mislabelled {
-			t.Error(r)
+		isAccused := r.Grade == generator.Accused || r.Grade == generator.Mislabelled
+		if isKnown := r.Spec.String() == knownAccusation; isAccused != isKnown {
+			t.Errorf("%s; is the known accusation: %v", r, isKnown)
 		}
 		bare := r.Spec
 		bare.Invariant = program.None

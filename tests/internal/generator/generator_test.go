@@ -57,7 +57,7 @@ func TestTheSeedDecidesThePrograms(t *testing.T) {
 }
 
 func TestEveryValueIsDrawnAndCanBeReplayed(t *testing.T) {
-	specs := draw(1, 1000)
+	specs := draw(1, 2000)
 	for _, s := range specs {
 		if parse(t, s.String()) != s || !slices.Contains(specs, s.Base()) {
 			t.Errorf("%s is parsed as another program, or its base was not drawn", s)
