@@ -47,6 +47,7 @@ type connectionID struct {
 type connection struct {
 	runner.TranscriptConn
 	inTransaction bool
+	transaction   transaction
 }
 
 func connectionOf(s step, kind trace.Kind) connectionID {
@@ -83,7 +84,7 @@ func (r *reader) request(index int) error {
 		x.reply = fmt.Sprint(tagOf(x.request), " ", len(s.rows))
 	}
 	request, reply := conn.encode(x, s)
-	reply = append(r.reportRows(s), reply...)
+	reply = append(conn.transaction.around(r.reportRows(s), x, conn.inTransaction), reply...)
 	conn.Send(request, s.location())
 	if len(r.Events) == event {
 		return errors.New("holdfast does not record this request")
