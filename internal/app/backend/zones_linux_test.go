@@ -102,7 +102,8 @@ func describeTimes(t *trace.Trace) string {
 			}
 		}
 		times = slices.DeleteFunc(times, func(at time.Duration) bool { return at < -48*time.Hour })
-		if slices.Sort(times); len(e.Rows) > 0 {
+		slices.Sort(times)
+		if len(e.Rows) > 0 {
 			requests = append(requests, strings.Trim(fmt.Sprint(slices.Compact(times)), "[]"))
 		}
 	}

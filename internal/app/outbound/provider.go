@@ -104,8 +104,8 @@ func (p *Provider) execute(call *Call, deliver func(answer)) error {
 			"Give one of them a priority", wireMocks.Name, s.Name)
 	}
 	if s.KeepsTags {
-		a.leaveUntested("the tags in the answer of %s, which were sent as they are. If WireMock fills them in for you, "+
-			`add "transformers": ["response-template"] to that response`, s.Name)
+		a.leaveUntested("the tags in the answer of %s, which were sent as they are. "+
+			`To have them filled in, add "transformers": ["response-template"] to that response`, s.Name)
 	}
 	if key.value == "" && hasUndeclaredKey(call, s) {
 		a.leaveUntested("the idempotency key in the calls to %s: it counts only if a stub names its place "+

@@ -41,8 +41,9 @@ var (
 	// intersection of classes, or else one character.
 	regexpToken = regexp.MustCompile(`(?s)\\Q.*?(?:\\E|$)|\\[pP]\{\w*\}|\\.|\[\^?\]?|\(\?[a-zA-Z-]+[:)]|&&|.`)
 	// posixClass matches the names of Java that Go has in lower case. A category such as Lu has its name in both.
-	posixClass = regexp.MustCompile(`^(Lower|Upper|ASCII|Alpha|Digit|Alnum|Punct|Graph|Print|Blank|Cntrl|XDigit|Space)$`)
-	category   = regexp.MustCompile(`^[CLMNPSZ][a-z]?$`)
+	posixClass = regexp.MustCompile(
+		`^(Lower|Upper|ASCII|Alpha|Digit|Alnum|Punct|Graph|Print|Blank|Cntrl|XDigit|Space)$`)
+	category = regexp.MustCompile(`^[CLMNPSZ][a-z]?$`)
 )
 
 // translateRegexp rewrites or refuses what has another meaning in Go than in Java.
