@@ -3,22 +3,30 @@ package harness
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/catalogue"
 )
 
 // withStoreLimits applies the session limits of a non-Redis store to any lock that uses it: the
 // servers round a session's duration, and part of it may have elapsed at the time of a grant.
-func withStoreLimits(lock impl.Spec) impl.Spec {
-	if lock.Store == "" {
-		return lock
+func withStoreLimits(c play.Config) play.Config {
+	recipe, ok := catalogue.Find(c.Lock.Store)
+	if c.Lock.Store == "" || !ok || c.Lock.Granted != nil {
+		return c
 	}
-	if recipe, ok := catalogue.Find(lock.Store); ok && lock.Granted == nil {
-		lock.Granted, lock.Drift = recipe.Granted, max(lock.Drift, recipe.Drift)
+	c.Lock.Granted = recipe.Granted
+	can := c.Lock.Abilities
+	keepsSession := slices.Contains(can, impl.AbilityRenews) || slices.Contains(can, impl.AbilityLost)
+	if c.Lock.Store == catalogue.StoreEtcd && !keepsSession { // it may take a new lease for each acquire
+		c.SessionDrift = recipe.Drift
+	} else {
+		c.Lock.Drift = max(c.Lock.Drift, recipe.Drift)
 	}
-	return lock
+	return c
 }
 
 // negotiateLimit is the timeout for querying the granted lease duration.

@@ -48,6 +48,9 @@ type Config struct {
 	Callers bool
 	// TimeRequests enables [history.Header.Requests], in the simulator only.
 	TimeRequests bool
+	// SessionDrift replaces a smaller drift of the lock, unless the simulator finds that the lock keeps no session
+	// alive. Part of a session's TTL may have passed before an acquire.
+	SessionDrift float64
 
 	// random is [history.Header.Random]; see [Config.WithRandomFaults].
 	random string
@@ -144,7 +147,7 @@ func (c Config) header(nodes int, store Store) history.Header {
 		Kind: string(c.Lock.Kind), Permits: c.Lock.Permits, Reentrant: deep && c.Lock.Promises.Reentrant == "yes",
 		Schema: history.Schema, Scenario: s.Name, Lock: c.Lock.Name, Resource: s.Workload.Resource, ResourceStore: c.Resource.String(),
 		World: string(c.World.Name()), Traced: c.World.Name() == cluster.Sim && !c.Topology.Store(), Topology: string(c.Topology), Nodes: nodes, Quorum: c.quorum(), Clients: s.Clients,
-		Seed: c.Seed, TTL: ttl, Drift: c.Lock.Drift, Waits: c.Lock.Waits, Abilities: c.abilities(),
+		Seed: c.Seed, TTL: ttl, Drift: max(c.Lock.Drift, c.SessionDrift), Waits: c.Lock.Waits, Abilities: c.abilities(),
 		SilentRelease: c.hasSilentRelease(),
 		Strict:        s.Workload.Strict,
 		OtherTTL:      s.Workload.ExtendTTL.Given || ttl != s.Workload.LockTTL.Of(c.TTL),

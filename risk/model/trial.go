@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -245,6 +246,9 @@ func (t *trial) search() time.Duration {
 func harmIn(r reports.Run) (harm [harms]bool, wrong string) {
 	if r.Error != "" {
 		return harm, r.Error
+	}
+	if reason, isSkipped := judge.NotJudged(r); isSkipped {
+		return harm, reason
 	}
 	for h, name := range checkOf {
 		i := slices.IndexFunc(r.Checks, func(c checker.Result) bool { return c.Name == name })

@@ -27,6 +27,9 @@ const leader = "leader"
 
 // onStore returns the bounds without what does not apply to such a store.
 func (b Bounds) onStore(t cluster.Topology) Bounds {
+	if t.HasLeader() && b.Failover.Lag > 0 && b.Crash.Nodes == 0 {
+		b.Crash = Crash{Nodes: 1, DownAtLeast: b.Failover.DownAtLeast}
+	}
 	b.Failover = Failover{}
 	if t.HasLeader() { // their leases follow the monotonic clock, whose rate holdfast cannot change
 		b.ClockRate = 0
