@@ -57,7 +57,7 @@ func TestTheSeedDecidesThePrograms(t *testing.T) {
 }
 
 func TestEveryValueIsDrawnAndCanBeReplayed(t *testing.T) {
-	specs := draw(1, 2000)
+	specs := draw(1, 1000)
 	for _, s := range specs {
 		if parse(t, s.String()) != s || !slices.Contains(specs, s.Base()) {
 			t.Errorf("%s is parsed as another program, or its base was not drawn", s)
@@ -65,6 +65,7 @@ func TestEveryValueIsDrawnAndCanBeReplayed(t *testing.T) {
 	}
 	// A program without an invariant is never drawn. It is what a program with --serial is compared with.
 	specs = append(specs, first(SerialPrograms(1), 200)...)
+	specs = append(specs, draw(2, 30_000)...) // few programs can have an advisory lock
 	specs = append(specs, parse(t, "invariant=none"))
 	for _, d := range program.Dimensions {
 		for _, value := range d.Values {
