@@ -7,9 +7,12 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // errorCase brings a real server into a state in which it refuses commands.
@@ -109,24 +112,7 @@ func TestEveryCommandInEveryErrorState(t *testing.T) {
 	for _, tc := range errorCases {
 		t.Run(tc.word, func(t *testing.T) {
 			real := startRedis(t, epoch, tc.options...)
-			tc.begin(t, real, real.dial(t))
-			var text string
-			until(t, "the error state", func() bool {
-				text = fmt.Sprint(real.dial(t).query(t, tc.sample...))
-				return strings.HasPrefix(text, tc.word+" ")
-			})
-			n := nodeIn(t, text)
-			refused := 0
-			for _, args := range everyCommand(tc.skip) {
-				want := strings.HasPrefix(fmt.Sprint(real.dial(t).query(t, args...)), text)
-				got := strings.HasPrefix(string(n.newSession("c1").feed(string(encode(args))).reply), "-"+text)
-				if got != want {
-					t.Errorf("%q: refused %v, by Redis %v", args, got, want)
-				}
-				if want {
-					refused++
-				}
-			}
+			n, refused := tc.compare(t, real, everyCommand(append(newerCommands(), tc.skip...)))
 			if refused < 50 {
 				t.Errorf("only %d commands were refused: the state was another", refused)
 			}
@@ -144,6 +130,44 @@ func TestEveryCommandInEveryErrorState(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The same for the commands that Redis 7.0 lacks, in the states that need no option of that version.
+func TestNewerCommandsInErrorStates(t *testing.T) {
+	isOld := func(args []string) bool { return !slices.Contains(newerCommandsOf(needs.NewestRedis), args[0]) }
+	for _, tc := range errorCases {
+		if tc.options != nil {
+			continue
+		}
+		t.Run(tc.word, func(t *testing.T) {
+			real := startServer(t, needs.Redis(t, needs.NewestRedis), epoch)
+			if _, refused := tc.compare(t, real, slices.DeleteFunc(everyCommand(nil), isOld)); refused == 0 {
+				t.Error("no command was refused: the state was another")
+			}
+		})
+	}
+}
+
+// compare puts a server and a node into the state, and requires that they refuse the same requests.
+func (tc errorCase) compare(t *testing.T, real *realRedis, requests [][]string) (n *node, refused int) {
+	tc.begin(t, real, real.dial(t))
+	var text string
+	until(t, "the error state", func() bool {
+		text = fmt.Sprint(real.dial(t).query(t, tc.sample...))
+		return strings.HasPrefix(text, tc.word+" ")
+	})
+	n = nodeIn(t, text)
+	for _, args := range requests {
+		want := strings.HasPrefix(fmt.Sprint(real.dial(t).query(t, args...)), text)
+		got := strings.HasPrefix(string(n.newSession("c1").feed(string(encode(args))).reply), "-"+text)
+		if got != want {
+			t.Errorf("%q: refused %v, by Redis %v", args, got, want)
+		}
+		if want {
+			refused++
+		}
+	}
+	return n, refused
 }
 
 // everyCommand returns a request with the right arity for each command.

@@ -45,7 +45,7 @@ func TestEveryCommandOnKeys(t *testing.T) {
 	for name := range commandSpecs {
 		simulated := miniredisCommands[name] || ownDataHandler(name) != nil
 		tried := slices.ContainsFunc(slices.Concat(syntax, streamSyntax), func(s string) bool { return strings.HasPrefix(s+" ", name+" ") })
-		if simulated && !tried && !slices.Contains(drawn, name) {
+		if simulated && !tried && !slices.Contains(drawn, name) && !slices.Contains(newerCommands(), name) {
 			t.Errorf("%s is not tried", name)
 		}
 	}

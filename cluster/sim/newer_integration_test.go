@@ -27,6 +27,11 @@ func newerCommandsOf(version string) []string {
 		HPEXPIRETIME HPERSIST HSETEX HGETEX HGETDEL`)
 }
 
+// newerCommands returns them for all servers. They have differential tests of their own.
+func newerCommands() []string {
+	return append(newerCommandsOf(needs.NewestRedis), newerCommandsOf(needs.NewestValkey)...)
+}
+
 // notListed are the newer features that need no line. Clients send the first two on every connection and ignore an
 // error, and the others are simulated.
 var notListed = []string{"CLIENT|SETINFO", "CLIENT|CAPA", "SET IFEQ", "SET IFNE", "SET IFDEQ", "SET IFDNE"}

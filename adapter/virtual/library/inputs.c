@@ -82,7 +82,7 @@ static void note_inherited(void) {
 	for (long size; (size = KERNEL(SYS_getdents64, dir, entries, sizeof entries)) > 0;) {
 		for (char *at = entries; at < entries + size; at += ((struct dirent *)at)->d_reclen) {
 			const char *name = ((struct dirent *)at)->d_name;
-			int fd = *name == '.' ? -1 : atoi(name);
+			int fd = *name == '.' ? -1 : parse_number(name, 10);
 			long flags = KERNEL(SYS_fcntl, fd, F_GETFL);
 			if (flags >= 0 && (flags & O_ACCMODE) != O_WRONLY) append_target(INPUT_READ, fd, "");
 		}
