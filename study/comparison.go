@@ -111,7 +111,7 @@ func (c *comparison) choices() {
 		if c.hits(s, guarded, LostUpdate) == 0 && c.evidence(s, guarded) != nil && len(c.faultsWithHits(s, FenceBack, c.allFaults())) == 0 {
 			sound = append(sound, s.Name)
 		}
-		if c.evidence(s, serverFaults()[0]) != nil && len(c.faultsWithHits(s, TwoHolders, serverFaults())) == 0 {
+		if c.survivesServerFaults(s) {
 			steady = append(steady, s.Name)
 		}
 		if e := c.speedOf(s); e != nil && e.Quantile(0.5) <= quickEnough*c.quickest() {
@@ -125,9 +125,17 @@ func (c *comparison) choices() {
 	c.table([]string{"if ...", "choose", "evidence from the runs"}, [][]string{
 		{"two simultaneous holders only waste work", listed(quick), fmt.Sprintf("an acquire takes at most %d times as long as with the fastest system", quickEnough)},
 		{"they cause damage, and the resource can reject stale fencing tokens", listed(sound), "no fenced write was lost, and no token repeated or decreased under any fault"},
-		{"they cause damage, and the resource cannot check tokens", listed(steady) + ", and keep the holder's work shorter than its lease", "no server fault led to two holders"},
+		{"they cause damage, and the resource cannot check tokens", listed(steady) + ", and keep the holder's work shorter than its lease", "no server fault led to two holders, and the runs with random faults were linearizable"},
 	})
 	c.text(fmt.Sprintf("The last option is the weakest: a delayed write caused a lost write with %d of %d systems, and no lock can prevent that.", lates, of))
+}
+
+func (c *comparison) survivesServerFaults(s system) bool {
+	e := c.evidence(s, random)
+	if e == nil || c.evidence(s, serverFaults()[0]) == nil {
+		return false
+	}
+	return len(c.faultsWithHits(s, TwoHolders, serverFaults())) == 0 && summarize(e).Linearizable() == "yes"
 }
 
 // quickEnough is the slowdown, relative to the fastest system, that still counts as fast.

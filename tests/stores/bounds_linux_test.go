@@ -43,7 +43,7 @@ func TestVerdictsWithinBounds(t *testing.T) {
 		{"etcd", "pause: 5.5s", bounds.NoHarmFound, ""},
 		{"etcd", "pause: 7.5s", bounds.Unsafe, "[pause]"},
 		{"etcd", "clock-step: {by: 1m, nodes: 3}", bounds.NoHarmFound, ""},
-		{"etcd", "crash: {aof: none}", bounds.NoHarmFound, ""},
+		{"etcd", "clock-step: {by: 2s}, crash: {aof: none, down-at-least: 5s}", bounds.NoHarmFound, ""},
 	} {
 		t.Run(c.lock+","+c.keys, func(t *testing.T) {
 			search, b := ask(t, c.lock, c.keys)

@@ -57,13 +57,14 @@ func (d deployment) storeAssumptions(asked Bounds) (assumptions []string) {
 
 // members returns the nodes that a step or a crash strikes, given how many it may.
 func (s script) members(at placement, most int) []string {
+	isCrash := func(f sizedFault) bool { return f.fault == FaultCrash }
 	switch {
 	case most >= s.nodes:
 		return nodeNames(1, s.nodes)
 	case at.member > 0:
 		names := nodeNames(1, s.nodes)
 		return slices.Sorted(slices.Values(slices.Concat(names, names)[at.member-1:][:most]))
-	case most > 1:
+	case most > 1, at.fault == FaultClockStep && slices.ContainsFunc(s.faults, isCrash): // there may be no leader then
 		return nodeNames(1, most)
 	}
 	return []string{leader}
