@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -132,20 +130,6 @@ func misdeclared(h *history.History) string {
 
 func ownConnection(evidence string) string {
 	return fmt.Sprintf("the lock opens its own network connection (%s). %s", evidence, dialAdvice)
-}
-
-// hasSockets reports whether the process has a socket besides its standard streams. It is
-// always false where there is no /proc.
-func hasSockets() bool {
-	const dir = "/proc/self/fd/"
-	files, _ := os.ReadDir(dir)
-	for _, f := range files {
-		target, _ := os.Readlink(dir + f.Name()) // it may have been closed since
-		if fd, _ := strconv.Atoi(f.Name()); fd > 2 && strings.HasPrefix(target, "socket:") {
-			return true
-		}
-	}
-	return false
 }
 
 var errNoDNS = errors.New("a simulated run has no DNS")
