@@ -78,6 +78,8 @@ func TestParityOfEtcd(t *testing.T) {
 		compared++
 		// Here the scenario expects either verdict, because the client checks its lease only once a second.
 		isChance := j.Scenario == "partition-holder" && asExpected(i, virtual[i]) && asExpected(i, real[i])
+		// Here a client that has asked the member behind the partition waits for it, and too few acquires may succeed.
+		isChance = isChance || j.Scenario == "partition-minority" && outcome(real[i]) == "unknown"
 		isSame := outcome(virtual[i]) == outcome(real[i]) && real[i].Error == ""
 		stall, explained := "", isSame || isChance
 		if !explained {

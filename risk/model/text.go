@@ -234,7 +234,8 @@ func (r *Report) Remarks() []string {
 		}
 	}
 	if len(r.parts) > 0 && r.parts[0].lock.Store != "" {
-		out = append(out, "On "+r.parts[0].lock.Store+", a restarted node keeps its data, and no replica that lags takes over.")
+		const remark = "On %s, a restarted node keeps its data, and no replica that lags takes over."
+		out = append(out, fmt.Sprintf(remark, r.parts[0].lock.Store))
 	}
 	return append(out, "All rates are per year, with 95% intervals. Not simulated: three faults at once, "+
 		"two of one kind, late messages and clocks that run fast; see docs/explanation/risk-model.md.")

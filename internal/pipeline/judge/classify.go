@@ -171,7 +171,7 @@ func (e *evidence) investigate(check string, found *checker.Found) violation {
 const leastTimestamp = 1e8
 
 // followsFromClientClock reports whether a client's clock that was wrong at the time accounts for the violation. A
-// token depends on a clock only if it is a time. Among random faults, a wrong clock is there too often to prove anything.
+// token depends on a clock only if it is a time. Among random faults, a wrong clock is too common to prove anything.
 func (v violation) followsFromClientClock() bool {
 	_, last := v.Span(v.Found)
 	began := v.History.Events[v.Roles[checker.RoleFault]].T
