@@ -189,7 +189,9 @@ func TestListIsComplete(t *testing.T) {
 	for _, s := range inv.Scenarios {
 		text.want(t, reports.ExitExpected, s.Name, s.About)
 	}
-	invoke(t, "list", "locks").want(t, reports.ExitExpected, "redlock", "mutant of")
+	invoke(t, "list", "locks").want(t, reports.ExitExpected, "redlock", "holdfast list mutants").lacks(t, "mutant of")
+	invoke(t, "list", "mutants").want(t, reports.ExitExpected, "mutant of").lacks(t, "\n  basic ")
+	invoke(t, "list", "locks", "--format", "json").want(t, reports.ExitExpected, `"mutant": true`, `"mutant": false`)
 }
 
 func TestSeedsPrintASummary(t *testing.T) {

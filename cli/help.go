@@ -82,13 +82,42 @@ type flagGroup struct {
 	title, introduction string
 	// names are those of the flags, in the order of the help.
 	names []string
+	// rare are the flags that the help only names, unless all flags are asked for.
+	rare []string
 }
 
-// flagsOf returns the group's flags in a command.
-func (g flagGroup) flagsOf(cmd *cobra.Command) *pflag.FlagSet {
+// showsAllFlags is the annotation of a command whose help also describes its rare flags.
+const showsAllFlags = "shows all flags"
+
+func newHelp(root *cobra.Command) *cobra.Command {
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "help [command]",
+		Short: "Help about any command",
+		RunE: func(_ *cobra.Command, args []string) error {
+			target, rest, err := root.Find(args)
+			if err != nil || target == nil || len(rest) > 0 {
+				return unknownWord("command", strings.Join(args, " "), verbs(root), "holdfast --help")
+			}
+			if all {
+				target.Annotations = map[string]string{showsAllFlags: "true"}
+			}
+			return target.Help()
+		},
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "also describe the flags that are rarely needed")
+	return cmd
+}
+
+// flagsOf returns the group's flags in a command, with or without the rare ones.
+func (g flagGroup) flagsOf(cmd *cobra.Command, withRare bool) *pflag.FlagSet {
 	flags := pflag.NewFlagSet(g.title, pflag.ContinueOnError)
 	flags.SortFlags = false
-	for _, name := range g.names {
+	names := g.names
+	if withRare {
+		names = slices.Concat(g.names, g.rare)
+	}
+	for _, name := range names {
 		flags.AddFlag(cmd.Flags().Lookup(name))
 	}
 	return flags
@@ -100,10 +129,17 @@ func groupFlags(cmd *cobra.Command, groups []flagGroup) {
 	cmd.SetHelpFunc(func(c *cobra.Command, _ []string) {
 		out := c.OutOrStdout()
 		fmt.Fprintf(out, "Usage:\n  %s\n\nExamples:\n%s\n\n%s\n", c.UseLine(), c.Example, c.Long)
+		_, all := c.Annotations[showsAllFlags]
 		for _, group := range groups {
 			introduction := strings.ReplaceAll(reports.AsCalled(group.introduction), "\n", "\n  ")
 			fmt.Fprintf(out, "\n%s:\n  %s\n\n", group.title, introduction)
-			fmt.Fprint(out, group.flagsOf(c).FlagUsagesWrapped(helpWidth))
+			fmt.Fprint(out, group.flagsOf(c, all).FlagUsagesWrapped(helpWidth))
+			if !all {
+				fmt.Fprintf(out, "  Also: --%s\n", strings.Join(group.rare, ", --"))
+			}
+		}
+		if !all {
+			fmt.Fprintf(out, "\nUse \"%s help %s --all\" for a description of every flag.\n", c.Root().Name(), c.Name())
 		}
 	})
 }

@@ -21,26 +21,37 @@ func TestHelpListsEachCommandOnceInItsGroup(t *testing.T) {
 }
 
 func TestHelpOfTestHasEachFlagInOneGroup(t *testing.T) {
-	var visible, grouped []string
+	var visible, grouped, common []string
 	newTest(streams{}).Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {
 			visible = append(visible, f.Name)
 		}
 	})
 	for _, group := range testFlagGroups {
-		grouped = append(grouped, group.names...)
+		grouped = slices.Concat(grouped, group.names, group.rare)
+		common = append(common, group.names...)
 	}
 	if sorted := slices.Sorted(slices.Values(grouped)); !slices.Equal(sorted, visible) {
 		t.Fatalf("testFlagGroups has the flags\n%v, want\n%v", sorted, visible)
 	}
-	var listed []string
-	flagLine := regexp.MustCompile(`(?m)^  (?:-\w,|   ) --([\w-]+)`)
-	for _, m := range flagLine.FindAllStringSubmatch(invoke(t, "help", "test").out, -1) {
-		listed = append(listed, m[1])
+	if described := describedFlags(invoke(t, "help", "test", "--all").out); !slices.Equal(described, grouped) {
+		t.Errorf("the whole help describes the flags\n%v, want\n%v", described, grouped)
 	}
-	if !slices.Equal(listed, grouped) {
-		t.Errorf("the help lists the flags\n%v, want\n%v", listed, grouped)
+	short := invoke(t, "help", "test").want(t, reports.ExitExpected, "holdfast help test --all")
+	if described := describedFlags(short.out); !slices.Equal(described, common) {
+		t.Errorf("the help describes the flags\n%v, want\n%v", described, common)
 	}
+	for _, name := range grouped {
+		short.want(t, reports.ExitExpected, "--"+name)
+	}
+}
+
+// describedFlags returns the flags that have a line of their own in a help.
+func describedFlags(help string) (names []string) {
+	for _, m := range regexp.MustCompile(`(?m)^  (?:-\w,|   ) --([\w-]+)`).FindAllStringSubmatch(help, -1) {
+		names = append(names, m[1])
+	}
+	return names
 }
 
 func TestHelpOfTestBeginsWithUsageAndExamples(t *testing.T) {

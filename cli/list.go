@@ -59,14 +59,14 @@ type listedCheck struct {
 }
 
 // listCategories are the arguments that holdfast list accepts.
-var listCategories = []string{"scenarios", "locks", "faults", "checks", "worlds"}
+var listCategories = []string{"scenarios", "locks", "mutants", "faults", "checks", "worlds"}
 
 func newList(io streams) *cobra.Command {
 	var asJSON bool
 	var format string
 	formats := []string{"text", "json"}
 	cmd := &cobra.Command{
-		Use:   "list [scenarios|locks|faults|checks|worlds]",
+		Use:   "list [scenarios|locks|mutants|faults|checks|worlds]",
 		Short: "List the available scenarios, locks, faults, checks and worlds",
 		Example: `  holdfast list
   holdfast list scenarios
@@ -93,7 +93,7 @@ func newList(io streams) *cobra.Command {
 				enc.SetIndent("", "  ")
 				return enc.Encode(inv)
 			}
-			return inv.print(io, len(args) == 0)
+			return inv.print(io, slices.Contains(args, "mutants"))
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "the same as --format json")
@@ -115,9 +115,8 @@ func (d *dependencies) takeInventory(ctx context.Context, args []string) (invent
 			inv.Scenarios = append(inv.Scenarios, listedScenario{Name: name, About: s.About, Source: s.Source, Locks: s.Locks})
 		}
 	}
-	if want("locks") {
-		for _, name := range d.Names {
-			e, _ := d.Find(name)
+	for _, name := range d.Names {
+		if e, _ := d.Find(name); want("locks") || e.Mutant && want("mutants") {
 			inv.Locks = append(inv.Locks, listedLock{
 				Name: e.Name, About: e.About, Store: e.Store, Abilities: append([]string{}, e.Abilities...),
 				Mutant: e.Mutant, TwinOf: e.TwinOf, Weaknesses: e.Weaknesses,
@@ -172,8 +171,8 @@ func listFaults(worlds []part.World) []listedFault {
 	return out
 }
 
-// print writes the inventory as text. An overview only counts the mutants.
-func (inv inventory) print(io streams, overview bool) error {
+// print writes the inventory as text. It only counts the mutants, unless namesMutants is true.
+func (inv inventory) print(io streams, namesMutants bool) error {
 	w := tabwriter.NewWriter(io.out, 0, 0, 2, ' ', 0)
 	title := func(s string) { fmt.Fprintf(w, "%s\n", s) }
 	row := func(name, about string) { fmt.Fprintf(w, "  %s\t%s\n", name, about) }
@@ -185,7 +184,7 @@ func (inv inventory) print(io streams, overview bool) error {
 	}
 	if len(inv.Locks) > 0 {
 		title("LOCKS  --lock NAME")
-		locks := slices.DeleteFunc(slices.Clone(inv.Locks), func(l listedLock) bool { return overview && l.Mutant })
+		locks := slices.DeleteFunc(slices.Clone(inv.Locks), func(l listedLock) bool { return l.Mutant && !namesMutants })
 		for _, l := range locks {
 			about := l.About
 			if l.Mutant {
@@ -194,7 +193,7 @@ func (inv inventory) print(io streams, overview bool) error {
 			row(l.Name, about)
 		}
 		if n := len(inv.Locks) - len(locks); n > 0 {
-			row("mutants", reports.AsCalled(fmt.Sprintf("%d variants with a planted bug; holdfast list locks names them", n)))
+			row("mutants", reports.AsCalled(fmt.Sprintf("%d variants with a planted bug; holdfast list mutants names them", n)))
 		}
 	}
 	if len(inv.Faults) > 0 {

@@ -148,14 +148,7 @@ func newRoot(io streams) *cobra.Command {
 			completionArgs(c)
 		}
 	}
-	root.SetHelpCommand(&cobra.Command{Use: "help [command]", Short: "Help about any command",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			target, rest, err := root.Find(args)
-			if err != nil || target == nil || len(rest) > 0 {
-				return unknownWord("command", strings.Join(args, " "), verbs(root), "holdfast --help")
-			}
-			return target.Help()
-		}})
+	root.SetHelpCommand(newHelp(root))
 	applyProgramName(root)
 	groupCommands(root)
 	return root

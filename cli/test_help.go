@@ -9,7 +9,8 @@ a replica that listens on $PORT or on a fixed port. The output of a request coun
 replica's, and the check can call the service too. --procfile, or "programs" in holdfast.yaml,
 runs servers, queue workers and a scheduler together. See docs/how-to/several-programs.md.
 $HOLDFAST_DIR is an empty directory at the start of each run. $HOLDFAST_WORKER counts from 1.`,
-		names: []string{"workers", "request", "setup", "prepare", "procfile", "scale", "for", "grace", "config", "name"},
+		names: []string{"workers", "request", "setup", "procfile", "for"},
+		rare:  []string{"prepare", "scale", "grace", "config", "name"},
 	},
 	{
 		title: "Invariant",
@@ -19,9 +20,8 @@ fails the test only with --fail-on limit. A pass needs evidence that the workers
 what the invariant reads, and that the faults took effect. Otherwise the result is unknown.
 Without an invariant, only the locking is judged. What --serial would find is then printed
 as a suspicion, which fails nothing. See docs/how-to/serial.md.`,
-		names: []string{
-			"check", "once", "serial", "serial-ignore", "fail-on", "lock-key", "data-key", "baseline", "update-baseline",
-		},
+		names: []string{"check", "once", "serial", "fail-on", "baseline"},
+		rare:  []string{"update-baseline", "serial-ignore", "lock-key", "data-key"},
 	},
 	{
 		title: "Servers",
@@ -31,22 +31,20 @@ cluster through $REDIS_CLUSTER_NODES. The server of --postgres or --mysql must b
 and accepts any user, password and database name. A server that --real names is written to in
 every run, one run at a time: name test servers only, and reset them in --setup.
 See docs/how-to/postgres.md, docs/how-to/mysql.md and docs/how-to/outbound.md.`,
-		names: []string{
-			"postgres", "mysql", "mysql-setting", "migrate", "migrate-input", "outbound", "stubs", "redis", "topology",
-			"server", "real", "clone-databases",
-		},
+		names: []string{"postgres", "mysql", "migrate", "outbound", "real"},
+		rare:  []string{"stubs", "mysql-setting", "migrate-input", "redis", "topology", "server", "clone-databases"},
 	},
 	{
 		title: "Search",
 		introduction: `A plan describes one run: when the workers start, and which fault strikes where. Without
 these flags, the full search runs. For a pull request, use --quick.`,
-		names: []string{"quick", "first", "budget", "faults", "orders", "seed", "plan", "shard"},
+		names: []string{"quick", "first", "budget"},
+		rare:  []string{"faults", "orders", "seed", "plan", "shard"},
 	},
 	{
 		title:        "Output",
 		introduction: `The report goes to stdout, and progress to stderr. Each finding also gets an HTML page.`,
-		names: []string{
-			"format", "out", "output", "junit", "summary", "annotations", "code-quality", "run-id", "show-limits", "quiet",
-		},
+		names:        []string{"format", "quiet"},
+		rare:         []string{"out", "output", "junit", "summary", "annotations", "code-quality", "run-id", "show-limits"},
 	},
 }
