@@ -38,8 +38,10 @@ endif
 help: ## list the targets
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*##/\t/' | expand -t 24
 
-demo: ## see a paused holder defeat five locks
-	$(GO) run -tags small ./cmd/holdfast run kleppmann-gc-pause
+demo: ## see a paused holder lose an update, and then five locks under random faults
+	$(GO) run -tags small ./cmd/holdfast run kleppmann-gc-pause --lock basic
+	@echo
+	$(GO) run -tags small ./cmd/holdfast run random-faults
 
 install: ## the small program, in Go's directory for commands
 	$(GO) install -tags small ./cmd/holdfast

@@ -29,7 +29,7 @@ func TestGeneratedDocs(t *testing.T) {
 		generate func(*testing.T) string
 		equal    func(a, b string) bool
 	}{
-		{"README.md", readmePage, sameText},
+		{fiveLocksPath, fiveLocksPage, sameText},
 		{"docs/reference/commands.md", commandsPage, sameText},
 		{"docs/reference/built-in-scenarios.md", scenariosPage, sameText},
 		{"docs/reference/severities.md", severitiesPage, sameText},
@@ -98,7 +98,7 @@ func commandsPage(t *testing.T) string {
 	commands := slices.DeleteFunc(slices.Clone(newRoot(streams{deps: wholeDependencies(t)}).Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
 	var b bytes.Buffer
 	b.WriteString(generatedNotice + "# Commands and flags\n\n")
-	b.WriteString("`holdfast COMMAND --help` prints the same text. See also [exit codes](exit-codes.md) and\n[environment variables](environment.md).\n\n")
+	b.WriteString("`holdfast COMMAND --help` prints the same text, but only names the rare flags of `test`.\nSee also [exit codes](exit-codes.md) and\n[environment variables](environment.md).\n\n")
 	b.WriteString("| Command | Purpose |\n|---|---|\n")
 	for _, c := range commands {
 		fmt.Fprintf(&b, "| [%s](#holdfast-%[1]s) | %s |\n", c.Name(), markdownCell(c.Short))
@@ -115,7 +115,7 @@ func commandsPage(t *testing.T) string {
 		if c.Name() == testVerb {
 			for _, group := range testFlagGroups {
 				fmt.Fprintf(&b, "\n### %s\n\n```text\n%s\n```\n", group.title, group.introduction)
-				b.WriteString(flagTable(group.flagsOf(c)))
+				b.WriteString(flagTable(group.flagsOf(c, true)))
 			}
 		} else if c.HasAvailableFlags() {
 			b.WriteString(flagTable(c.Flags()))

@@ -53,7 +53,7 @@ func (f fence) typed() (command string, printed []string) {
 
 // elsewhere are words of commands that need what this test has not: servers,
 // another program, a lock or a fault that the reader has written, or a clock.
-var elsewhere = []string{"--on", "postgres:", "sqlite:", "serve", "inspect", "study", "timed", "upgrade.yaml", "--shard", "merge", "--budget", "redis-py"}
+var elsewhere = []string{"--on", "postgres:", "sqlite:", "serve", "inspect", "study", "timed", "upgrade.yaml", "--shard", "merge", "--budget", "redis-py", "orders.yaml"}
 
 // many are words of commands that make hundreds of runs: they run only with the tag long.
 var many = []string{"explore", "--sweep", "--seeds", "risk"}

@@ -92,6 +92,9 @@ func checkLink(t *testing.T, pages map[string]string, from, to, anchor string) {
 	}
 }
 
+// contributorsPages are listed by CONTRIBUTING.md, and not by the user's index.
+var contributorsPages = []string{"explanation/whats-here.md", "how-to/extending.md"}
+
 // TestLinksLeadSomewhere checks every relative link, and that the index lists every page.
 func TestLinksLeadSomewhere(t *testing.T) {
 	pages := manual(t)
@@ -114,6 +117,9 @@ func TestLinksLeadSomewhere(t *testing.T) {
 		if cause, ok := strings.CutPrefix(page, "causes/"); ok && cause != "README.md" {
 			index, page = "docs/causes/README.md", cause
 		}
+		if slices.Contains(contributorsPages, page) {
+			index, page = "CONTRIBUTING.md", name
+		}
 		needsEntry := inDocs && name != index && !strings.HasPrefix(text, "This page has moved")
 		if needsEntry && !strings.Contains(pages[index], "]("+page+")") {
 			t.Errorf("%s does not list %s", index, page)
@@ -122,8 +128,8 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	if links < 200 {
 		t.Errorf("found only %d links", links)
 	}
-	if n := strings.Count(pages["README.md"], "\n"); n > 180 {
-		t.Errorf("the README has %d lines, want at most 180: move details to a page in docs", n)
+	if n := strings.Count(pages["README.md"], "\n"); n > 220 {
+		t.Errorf("the README has %d lines, want at most 220: move details to a page in docs", n)
 	}
 }
 

@@ -17,7 +17,44 @@ var serviceFileName = regexp.MustCompile("`(\\w+\\.(?:py|sql|yaml))`")
 
 func TestReadmeWebService(t *testing.T) {
 	t.Parallel()
-	followWebServicePage(t, "../README.md", []bool{false})
+	followWebServicePage(t, readmeSection(t, "Test your service"), []bool{false})
+}
+
+// TestReadmeGate gates the starter of a Python adapter, and then the same with the bug that the README describes.
+func TestReadmeGate(t *testing.T) {
+	t.Parallel()
+	const release, plainDelete = "lease.release()", "self.client.delete(self.name)"
+	section, dir := readmeSection(t, "Gate your own lock"), t.TempDir()
+	if !strings.Contains(section, plainDelete) {
+		t.Fatalf("the README does not describe the bug %s", plainDelete)
+	}
+	env := webServiceEnv(t, "../packages/python/src")
+	if out, ok := runShell(t, dir, "holdfast new-adapter python orders", env...); !ok {
+		t.Fatal(out)
+	}
+	blocks := fences(strings.Split(section, "\n"))
+	gate := blocks[slices.IndexFunc(blocks, func(f fence) bool { return f.language == "console" })]
+	gate.text[0] += " --quiet" // progress depends on the machine
+	command, _ := gate.typed()
+	if out, ok := runShell(t, dir, command, env...); !ok {
+		t.Errorf("the starter does not pass:\n%s", out)
+	}
+	adapter := filepath.Join(dir, "orders_adapter.py")
+	put(t, adapter, strings.Replace(read(t, adapter), release, plainDelete, 1))
+	if checkConsole(t, dir, gate, env...) {
+		t.Error("the adapter with the bug passes")
+	}
+}
+
+// readmeSection returns the text below a heading of the README.
+func readmeSection(t *testing.T, title string) string {
+	t.Helper()
+	_, rest, ok := strings.Cut(read(t, "../README.md"), "\n## "+title+"\n")
+	if !ok {
+		t.Fatalf("the README has no section %q", title)
+	}
+	section, _, _ := strings.Cut(rest, "\n## ")
+	return section
 }
 
 func TestWebServiceTutorial(t *testing.T) {
@@ -26,7 +63,7 @@ func TestWebServiceTutorial(t *testing.T) {
 	if needs.Long() {
 		want = append(want, false, true) // each fix takes a search with faults
 	}
-	followWebServicePage(t, "../docs/tutorial-web-service.md", want)
+	followWebServicePage(t, read(t, "../docs/tutorial-web-service.md"), want)
 }
 
 // followWebServicePage writes and edits the files that a page shows, in an empty directory. It runs one
@@ -34,7 +71,7 @@ func TestWebServiceTutorial(t *testing.T) {
 func followWebServicePage(t *testing.T, page string, want []bool) {
 	env, dir := webServiceEnv(t), t.TempDir()
 	var passed []bool
-	for _, f := range fences(strings.Split(read(t, page), "\n")) {
+	for _, f := range fences(strings.Split(page, "\n")) {
 		switch f.language {
 		case "python", "sql", "yaml", "diff":
 			name := serviceFileName.FindStringSubmatch(f.intro)
@@ -59,7 +96,8 @@ func followWebServicePage(t *testing.T, page string, want []bool) {
 }
 
 // webServiceEnv returns an environment in which holdfast, Flask, gunicorn, redis-py and psycopg are installed.
-func webServiceEnv(t *testing.T) []string {
+// Python also finds the packages in the given directories.
+func webServiceEnv(t *testing.T, packages ...string) []string {
 	t.Helper()
 	env := needApplications(t)
 	lib, err := filepath.Abs("../internal/app/testdata/services/lib")
@@ -72,7 +110,15 @@ func webServiceEnv(t *testing.T) []string {
 			env[i] = "PATH=" + filepath.Dir(binary(t)) + ":" + lib + "/bin:" + path
 		}
 	}
-	return append(env, "PYTHONPATH="+lib+":"+filepath.Join(lib, "../../clients/lib"))
+	paths := []string{lib, filepath.Join(lib, "../../clients/lib")}
+	for _, dir := range packages {
+		path, err := filepath.Abs(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		paths = append(paths, path)
+	}
+	return append(env, "PYTHONPATH="+strings.Join(paths, ":"))
 }
 
 // applyDiff returns text with the one hunk of a diff block applied.

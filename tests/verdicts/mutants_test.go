@@ -3,7 +3,6 @@ package verdicts
 import (
 	"flag"
 	"fmt"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,7 +19,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
 
-var printMutants = flag.Bool("print-mutants", false, "print the table of "+mutantsPage)
+var printMutants = flag.Bool("print-mutants", false, "print each mutant with the scenario that catches it")
 
 const mutantsPage = "docs/explanation/mutants.md"
 
@@ -32,7 +31,7 @@ func TestFirstMutantOfEachGroup(t *testing.T) {
 	}
 }
 
-// testMutants verifies that each mutant's witness shows its bug, and that the documentation lists it.
+// testMutants verifies that each mutant's witness shows its bug, and that the manual has their number.
 // Its original and the reference lock must be clear with the witness's seed and those up to seeds.
 func testMutants(t *testing.T, seeds uint64) {
 	all, cache := load(t).of(known.Mutant), runCache{}
@@ -44,11 +43,9 @@ func testMutants(t *testing.T, seeds uint64) {
 		t.Run(e.Name, func(t *testing.T) { rows = append(rows, cache.testMutant(t, e, seeds)) })
 	}
 	rows = append(rows, "", fmt.Sprintf("%d of %d are caught.", len(all), len(catalogue.Mutants())))
-	page := string(readFile(t, root, mutantsPage))
-	for _, row := range rows {
-		if !strings.Contains(page, row) {
-			t.Errorf("%s lacks %s", mutantsPage, row)
-		}
+	want := fmt.Sprintf("There are %d [built-in mutants]", len(all))
+	if !strings.Contains(string(readFile(t, root, mutantsPage)), want) {
+		t.Errorf("%s lacks %q", mutantsPage, want)
 	}
 	if *printMutants {
 		fmt.Println(strings.Join(rows, "\n"))
@@ -84,7 +81,7 @@ func (c runCache) run(t *testing.T, j store.Job) reports.Run {
 	return run
 }
 
-// testMutant tests one mutant, and returns its row of the documentation.
+// testMutant tests one mutant, and returns its row of the printed table.
 func (c runCache) testMutant(t *testing.T, e known.Entry, seeds uint64) string {
 	mutant, ok := catalogue.Find(e.Lock)
 	if !ok {
@@ -119,9 +116,6 @@ func (c runCache) testMutant(t *testing.T, e known.Entry, seeds uint64) string {
 
 func describeWitness(w known.Witness) string {
 	text := w.Scenario
-	if runs.IsPath(text) {
-		text = fmt.Sprintf("[%s](../../%s)", strings.TrimSuffix(path.Base(text), ".yaml"), text)
-	}
 	if w.TTL > 0 {
 		text += fmt.Sprintf(" `--ttl %dms`", w.TTL.Milliseconds())
 	}

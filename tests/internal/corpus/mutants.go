@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 )
 
-// mutantGroups lists the mutants by their kind of bug, as docs/explanation/mutants.md does.
+// mutantGroups lists the mutants by their kind of bug, as make mutants prints them.
 var mutantGroups = []struct {
 	name    string
 	mutants []mutant

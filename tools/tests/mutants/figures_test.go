@@ -27,11 +27,12 @@ func TestFigures(t *testing.T) {
 			}
 		}
 		others := len(r) - count[stopped] - count[unknown] - count["missed"]
-		demandText(t, "docs/explanation/mechanical-mutants.md", fmt.Sprintf("| `%s` | %d | %d | %d | %d | %d |",
+		demandText(t, "docs/explanation/mutants.md", fmt.Sprintf("| `%s` | %d | %d | %d | %d | %d |",
 			lock, len(r), count[stopped], count[unknown], others, count["missed"]))
 		all, failed, missed = all+len(r), failed+count[stopped]+count[unknown], missed+count["missed"]
 	}
-	demandText(t, "README.md", fmt.Sprintf("%d of %d fail the gate; %d of the others", failed, all, missed))
+	demandText(t, "README.md", fmt.Sprintf("It stops %d of [%d small changes", failed, all))
+	demandText(t, "README.md", fmt.Sprintf("Of the others, %d breaks locking", missed))
 }
 
 func demandText(t *testing.T, path, want string) {
