@@ -91,7 +91,7 @@ conditions: ## list the operands of && and || that decide nothing in the quick t
 check-tools: ## the quick tests of the module ./tools, which take long to compile
 	@cd tools && GO=$(GO) ../scripts/go-test.sh -vet=off ./...
 
-bench: ## the figures of docs/explanation/speed.md, on one core (the program sets GOGC like this)
+bench: ## the speed of runs, commands and checkers, on one core (the program sets GOGC like this)
 	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
 
 bench-searches: ## quick and full searches beside those of the last release; a round takes half an hour
@@ -104,7 +104,7 @@ screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
 	$(GO) test -C tools -tags integration -count 1 -v -run 'Browser|Pictures|Playground' \
 		-artifacts -outputdir '$(CURDIR)' ./reports/page
 
-docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record, and the README's table and images
+docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record, the table of the five locks, and the pictures
 	$(GO) test -count 1 ./cli -run TestGeneratedDocs -update-docs
 	$(GO) test -count 1 -tags integration ./internal/app ./tests/applications -run TestCausePages -update
 	$(GO) test -count 1 ./internal/testkit/causepage ./tests/released -update

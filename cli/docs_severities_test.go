@@ -47,6 +47,8 @@ does not fail, whatever the threshold.
 const defaultSeveritiesIntro = `
 ## Default severities
 
+Every kind of violation in [the checks](checks.md) is a bug, except for these:
+
 | Check | Kind | Severity | Finding |
 |---|---|---|---|
 `
@@ -87,6 +89,9 @@ func severitiesPage(t *testing.T) string {
 	for _, name := range describedKinds(t) {
 		check, kind, _ := strings.Cut(name, ": ")
 		d := checks.Describe(check, kind)
+		if d.Severity == checks.Bug {
+			continue
+		}
 		fmt.Fprintf(&b, "| [%s](checks.md#%[1]s) | `%s` | %s | %s |\n", check, kind, d.Severity, markdownCell(d.Title))
 	}
 	return b.String()

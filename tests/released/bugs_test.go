@@ -18,7 +18,7 @@ type bug struct {
 	// missed is why holdfast does not report the bug. The test then requires that it does not.
 	missed string
 	// needsHelp is true if the plan or scenario was written for this bug, and no search has been seen to find it.
-	// needsFullSearch is true if a quick search misses it. It is not set for locks.
+	// needsFullSearch is true if a quick search misses it.
 	needsHelp, needsFullSearch bool
 
 	// An application has libraries, the arguments of holdfast test, and perhaps a plan that shows the cause.
@@ -195,7 +195,7 @@ var bugs = []bug{
 		name: "redlock-py", software: "redlock-py 1.0.8", report: github + "SPSCommerce/redlock-py/pull/27",
 		what:     "With one of five nodes down, `lock` raises an error although it has a quorum",
 		scenario: "findings/one-node-down.yaml", lock: "python/redlock-py.yaml", violation: "liveness: no-grant",
-		onRealServer: true,
+		onRealServer: true, needsFullSearch: true,
 	},
 	{
 		name: "redis-py", software: "redis-py 8.2.1", report: github + "aio-libs-abandoned/aioredis-py/issues/1040",

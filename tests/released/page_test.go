@@ -38,14 +38,24 @@ func TestTrackRecordPage(t *testing.T) {
 		t.Errorf("%s is out of date: run make docs", page)
 	}
 	readme, err := os.ReadFile(filepath.Join(root, "README.md"))
-	if err != nil || !strings.Contains(string(readme), "| "+count()+" |") {
-		t.Errorf("the figures of README.md must have %q (%v)", count(), err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, figure := range []string{
+		fmt.Sprintf("It finds %d of [%d selected bugs", len(where(bug.isFound)), len(bugs)),
+		fmt.Sprintf("of which %d were known beforehand", len(where(bug.isFoundAndKnown))),
+	} {
+		if !strings.Contains(string(readme), figure) {
+			t.Errorf("the figures of README.md must have %q", figure)
+		}
 	}
 }
 
 func (b bug) isFound() bool { return b.missed == "" && !b.needsHelp }
 
-func (b bug) isFoundQuickly() bool { return b.isFound() && b.lock == "" && !b.needsFullSearch }
+func (b bug) isFoundQuickly() bool { return b.isFound() && !b.needsFullSearch }
+
+func (b bug) isFoundAndKnown() bool { return b.isFound() && b.report != "" }
 
 // where returns the bugs that meet a condition.
 func where(meets func(bug) bool) []bug {
@@ -55,7 +65,7 @@ func where(meets func(bug) bool) []bug {
 // count summarizes what a search finds.
 func count() string {
 	found, quickly := where(bug.isFound), where(bug.isFoundQuickly)
-	known := where(func(b bug) bool { return b.isFound() && b.report != "" })
+	known := where(bug.isFoundAndKnown)
 	return fmt.Sprintf("%d of %d bugs, %d with `--quick`; %d were known beforehand",
 		len(found), len(bugs), len(quickly), len(known))
 }
@@ -70,8 +80,6 @@ holdfast finds %s.
 
 %s
 ## Found only by a full search
-
-The last three are locks, which have no quick search.
 
 %s
 ## Shown only with a plan or scenario written for the bug
@@ -97,15 +105,14 @@ func missedSection() string {
 func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
 
 func productTable() string {
-	verdicts := row("Product", "Programs", "Invariant", "Verdict", "Why it is true", "CPU minutes") +
-		"|---|---|---|---|---|---|\n"
+	verdicts := row("Product", "Programs", "Invariant", "Verdict", "Why it is true") + "|---|---|---|---|---|\n"
 	for _, p := range products {
 		verdict := "passed"
 		if p.cause != "" {
 			verdict = causeLink(p.cause)
 		}
 		link := fmt.Sprintf("[%s](../../%s)", p.software, p.driver())
-		verdicts += row(link, p.programs, p.invariant, verdict, p.judgment, p.minutes)
+		verdicts += row(link, p.programs, p.invariant, verdict, p.judgment)
 	}
 	return verdicts
 }

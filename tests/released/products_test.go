@@ -12,8 +12,6 @@ type product struct {
 	// cause is that of the finding, or "" for a pass. judgment is why that verdict is true, in Markdown.
 	cause    causes.ID
 	judgment string
-	// minutes is the CPU time of a quick search, with the migration.
-	minutes string
 }
 
 func (p product) driver() string { return "tests/released/testdata/products/" + p.name }
@@ -25,7 +23,6 @@ var products = []product{
 		name: "pretix", software: "pretix 2026.10.1", conda: python,
 		programs: "gunicorn, Celery, the periodic job", invariant: "the last ticket is sold once",
 		judgment: "An advisory lock covers the quota's check and the order",
-		minutes:  "8.5",
 	},
 	{
 		name: "netbox", software: "NetBox 4.7.3", conda: python + " libpq",
@@ -34,27 +31,23 @@ var products = []product{
 		judgment: "The webhook is also called if the commit fails. This shows " +
 			"[in real time](../../tests/released/testdata/products/netbox/confirm.sh) too. Its maintainers have fixed " +
 			"[other rollbacks](" + github + "netbox-community/netbox/pull/23017); no report of this one was found",
-		minutes: "14",
 	},
 	{
 		name: "airflow", software: "Airflow 3.3.2", conda: python,
 		programs: "the API server, two schedulers, the Dag processor", invariant: "a task's call is made once",
 		cause:    "work-interrupted",
 		judgment: "By design, a scheduler runs the orphaned task of a crashed scheduler again",
-		minutes:  "36",
 	},
 	{
 		name: "n8n", software: "n8n 1.123.81", conda: "nodejs=22",
 		programs: "the main process, two workers", invariant: "an execution's call is made once",
 		cause:    "work-interrupted",
 		judgment: "[By design](" + github + "n8n-io/n8n/pull/7526), the job of a crashed worker is run again",
-		minutes:  "7.4",
 	},
 	{
 		name: "oscar", software: "django-oscar 4.2.1", conda: python,
 		programs: "gunicorn", invariant: "no more is allocated than is in stock", cause: causes.Race,
 		judgment: "Nothing locks the stock between its check and the order, as " +
 			"[#4524](" + github + "django-oscar/django-oscar/issues/4524) notes",
-		minutes: "1.0",
 	},
 }

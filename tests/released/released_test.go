@@ -43,9 +43,6 @@ func TestReleasedBugs(t *testing.T) {
 func (b bug) verifySearches(t *testing.T, program string) {
 	b.plan, b.scenario = "", ""
 	b.verify(t, program)
-	if b.lock != "" {
-		return
-	}
 	if b.needsFullSearch {
 		b.missed = "it needs a full search"
 	}

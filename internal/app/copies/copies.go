@@ -2,6 +2,25 @@
 // run continues a copy of that process, which is called the original. The package compares such runs with
 // fresh runs, in which every program starts from scratch, and stops copying the programs and databases whose
 // copies change a run. It also fast-forwards idle time, wherever exact runs vouch for that; see package idle.
+//
+// An original is copied at checkpoints: just before it first uses a connection, a data file or shared memory, and
+// after each later stretch that looks like the loading of code. To use a later checkpoint, a run sends the requests
+// that the original has sent. If the same replies arrive at the same times, a copy takes over the connections.
+// Otherwise, as after a fault during the startup, the run begins again from the previous checkpoint.
+//
+// A copy remembers what its original has computed, such as the date. So the comparisons also shift the clock, and
+// start workers late. They ignore opaque IDs, and the order of a worker's requests within 20 ms, because those differ
+// between two fresh starts too. They do not ignore them if the copy may remember a wrong time.
+//
+// Some further shortcuts would be unsound:
+//
+//   - Comparing copies with each other, and not with a fresh start. A program that names its lock after the time of
+//     its start does the same in all copies.
+//   - One original for several workers. They would share the IDs that a library draws at startup, so a reentrant lock
+//     would admit them all.
+//   - One original for all cores. Parallel runs need different values of $HOLDFAST_DIR, which a program has read
+//     before it is copied.
+//   - Replaying the part of a run before its fault from a recording. The worker would skip its writes to files.
 package copies
 
 import (
