@@ -168,14 +168,14 @@ func (o *orphanChecker) place(p facts.Place) {
 // then responsible for the key. That client was waiting, had died waiting, or had a delayed request
 // that may have queued it after it left.
 func (o *orphanChecker) handsOver(s *facts.Touch) bool {
-	heir := facts.OwnerOf(s.Owner)
-	if heir == s.Client || facts.OwnerOf(s.Before) != s.Client {
+	successor := facts.OwnerOf(s.Owner)
+	if successor == s.Client || facts.OwnerOf(s.Before) != s.Client {
 		return false
 	}
-	all := o.spans[heir]
+	all := o.spans[successor]
 	n := sort.Search(len(all), func(i int) bool { return all[i].From > s.T })
 	return slices.ContainsFunc(all[max(0, n-facts.MostThreads):n], func(t tenure) bool {
-		return t.a.Done >= s.T || t.a.Pending() || o.facts.HeldUpIn(heir, s.Node, t.From, t.To)
+		return t.a.Done >= s.T || t.a.Pending() || o.facts.HeldUpIn(successor, s.Node, t.From, t.To)
 	})
 }
 

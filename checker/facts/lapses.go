@@ -306,7 +306,7 @@ func (c *lapseTracker) promote(unit, node string, index int, t int64) {
 	}
 	if old != "" {
 		c.demoted[Place{old, unit}] = true
-		c.facts.successions = append(c.facts.successions, succession{Place: Place{old, unit}, heir: node, t: t})
+		c.facts.successions = append(c.facts.successions, succession{Place: Place{old, unit}, successor: node, t: t})
 	}
 	c.primary[unit] = node
 	delete(c.demoted, Place{node, unit})

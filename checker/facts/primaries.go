@@ -28,11 +28,11 @@ func (f *Facts) failoverUnit(key string) string {
 	return ""
 }
 
-// succession records when a node stopped being the primary of a failover unit, and its heir.
+// succession records when a node stopped being the primary of a failover unit, and its successor.
 type succession struct {
-	Place // Key holds the failover unit
-	heir  string
-	t     int64
+	Place     // Key holds the failover unit
+	successor string
+	t         int64
 }
 
 // successionsSince returns the changes of primary at or after t.
@@ -59,7 +59,7 @@ func (f *Facts) Primaries(key string, from, to int64) (nodes []string) {
 		if s.Key != unit {
 			continue
 		}
-		nodes = append(nodes, s.heir)
+		nodes = append(nodes, s.successor)
 		if s.t < from {
 			break
 		}

@@ -55,7 +55,7 @@ func TestATakeoverOfCeleryIsCheap(t *testing.T) {
 	pause.Kind, pause.For = plan.PauseAfter, 12*time.Minute
 	paused := crashed.WithFaults(pause)
 	for _, p := range []plan.Plan{crashed, paused} {
-		// An exact run vouches only for waits that are no longer than its own. A delay can move the start of a wait
+		// An exact run validates only waits that are no longer than its own. A delay can move the start of a wait
 		// by up to one poll, so the exact run of the same plan may be too short.
 		longer := p
 		longer.Stop += 5 * time.Second

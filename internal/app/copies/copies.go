@@ -1,7 +1,7 @@
 // Package copies avoids repeating a program's startup in most runs. The program is started once, and each
 // run continues a copy of that process, which is called the original. The package compares such runs with
 // fresh runs, in which every program starts from scratch, and stops copying the programs and databases whose
-// copies change a run. It also fast-forwards idle time, wherever exact runs vouch for that; see package idle.
+// copies change a run. It also fast-forwards idle time, wherever exact runs validate that; see package idle.
 //
 // An original is copied at checkpoints: just before it first uses a connection, a data file or shared memory, and
 // after each later stretch that looks like the loading of code. To use a later checkpoint, a run sends the requests
@@ -140,7 +140,7 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 		batch.Tasks[0].Setting.Fingerprinted, batch.Tasks[0].Setting.Compared = true, true
 	}
 	traces := r.execute(ctx, batch)
-	r.vouch(ctx, b.Jobs, batch, traces)
+	r.validate(ctx, b.Jobs, batch, traces)
 	if isKept {
 		r.alone.plan, r.alone.trace = b.Jobs[0].Plan, traces[0]
 	}
@@ -152,7 +152,7 @@ func (r *Runner) Run(ctx context.Context, b search.Batch) []*trace.Trace {
 	return traces
 }
 
-// beginWith forgets the runs of other programs, which vouch for no further run.
+// beginWith forgets the runs of other programs, which validate no further run.
 func (r *Runner) beginWith(programs []string) {
 	r.programs, r.isCalibrated = programs, false
 	r.stale, r.fastForward = staleRuns{}, fastForward{disabled: r.fastForward.disabled}

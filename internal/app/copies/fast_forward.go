@@ -14,7 +14,7 @@ import (
 // FastForwardVariable is the environment variable that, with the value "off", sets [Config.Exact].
 const FastForwardVariable = "HOLDFAST_FAST_FORWARD"
 
-// fastForward chooses the runs in which idle workers are delayed, and keeps the evidence that vouches for them.
+// fastForward chooses the runs in which idle workers are delayed, and keeps the evidence that validates them.
 type fastForward struct {
 	disabled bool
 	evidence idle.Evidence
@@ -70,7 +70,7 @@ func (f *fastForward) read(p *facts.Profile) {
 	f.unread = nil
 }
 
-// mostDoubtful returns the index of the run that should be repeated first, or -1 if the evidence vouches for all.
+// mostDoubtful returns the index of the run that should be repeated first, or -1 if the evidence validates all.
 func (f *fastForward) mostDoubtful(traces []*trace.Trace, p *facts.Profile) int {
 	chosen, greatest := -1, time.Duration(-1)
 	for i, t := range traces {
@@ -85,9 +85,9 @@ func (f *fastForward) mostDoubtful(traces []*trace.Trace, p *facts.Profile) int 
 	return chosen
 }
 
-// vouch replaces the fast-forwarded runs of a batch by exact runs, until the evidence vouches for those that are left.
+// validate replaces the fast-forwarded runs of a batch by exact runs, until the evidence validates those that are left.
 // It also updates the batch's tasks.
-func (r *Runner) vouch(ctx context.Context, jobs []search.Job, b Batch, traces []*trace.Trace) {
+func (r *Runner) validate(ctx context.Context, jobs []search.Job, b Batch, traces []*trace.Trace) {
 	f := &r.fastForward
 	for i, t := range traces {
 		if t != nil {

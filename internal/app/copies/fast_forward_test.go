@@ -71,7 +71,7 @@ func (p *poller) want(t *testing.T, runs string) {
 
 const withFault = "/w1/lose-reply/1/0s"
 
-func TestTheLongestWaitOfABatchVouchesForTheOthers(t *testing.T) {
+func TestTheLongestWaitOfABatchValidatesTheOthers(t *testing.T) {
 	p := &poller{}
 	kept := searchPoller(t, New(p, Config{}), search.Job{}, "0s/7s"+withFault+" 0s/9s"+withFault+" 0s/8s"+withFault)
 	p.want(t, "5s 7s+ 9s+ 8s+ 9s")

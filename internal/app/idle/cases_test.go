@@ -55,9 +55,9 @@ func (s *subject) answer(d *datadriven.TestData) (_ []string, err error) {
 		return s.describeRules(), nil
 	case d.Cmd == "delays":
 		return s.delays(t, d.CmdArgs)
-	case d.Cmd == "vouch":
+	case d.Cmd == "validate":
 		doubt, _ := s.evidence.Doubt(t)
-		return []string{cmp.Or(string(doubt), "vouched")}, nil
+		return []string{cmp.Or(string(doubt), "validated")}, nil
 	case d.Cmd == "compare":
 		return []string{fmt.Sprint("agree: ", s.evidence.Agree(t, s.exact))}, nil
 	}

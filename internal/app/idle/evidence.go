@@ -94,8 +94,8 @@ const (
 	Unseen Doubt = "unseen"
 )
 
-// Doubt returns why the evidence does not vouch for a fast-forwarded run, or "". If several runs are in doubt, the
-// exact run of the one with the greatest excess is the likeliest to vouch for the others.
+// Doubt returns why the evidence does not validate a fast-forwarded run, or "". If several runs are in doubt, the
+// exact run of the one with the greatest excess is the likeliest to validate the others.
 func (v *Evidence) Doubt(t *trace.Trace) (doubt Doubt, excess time.Duration) {
 	if len(t.FastForwards) == 0 {
 		return "", 0

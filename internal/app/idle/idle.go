@@ -14,7 +14,7 @@
 //	30s  w2  SET lock NX PX 30000  OK   news
 //
 // No trace shows that a worker counts its polls, or that it has a timer. So the [Evidence] of exact runs, which have no
-// delays, must vouch for every wait that was delayed.
+// delays, must validate every wait that was delayed.
 package idle
 
 import (
@@ -48,7 +48,7 @@ const (
 	// minPolls is the number of polls in a wait before its first delay.
 	minPolls = 10
 	// minSavedPolls is how many polls must be left until the next deadline for a run's first delay. A smaller saving
-	// is not worth the exact run that may have to vouch for it.
+	// is not worth the exact run that may have to validate it.
 	minSavedPolls = 100
 	// minDelay is the shortest delay that saves anything.
 	minDelay = 200 * time.Millisecond

@@ -42,8 +42,8 @@ type Observer interface {
 	Called(*Call) func(Result)
 	// Failed is called when the service hangs up, because it cannot follow the client.
 	Failed(error)
-	// Misgreeted is called when an address turns out to speak HTTP, after a client there has got SMTP's greeting.
-	Misgreeted()
+	// SentWrongGreeting is called when an address turns out to speak HTTP, after a client there has got SMTP's greeting.
+	SentWrongGreeting()
 }
 
 // Conn is a connection to a service. It is also its own [wire.Decoder]: [Conn.Request] parses the client's bytes, and
@@ -212,7 +212,7 @@ func (c *Conn) Write(b []byte) (int, error) {
 
 func (c *Conn) execute(call *Call) {
 	if c.provider.greeted[c.address] && !call.isMail() {
-		c.observer.Misgreeted()
+		c.observer.SentWrongGreeting()
 	}
 	done, out := c.observer.Called(call), &reply{isPending: true}
 	c.send(out)

@@ -36,7 +36,7 @@ func (tr *transcript) Called(c *Call) func(Result) {
 	}
 }
 
-func (tr *transcript) Misgreeted() { tr.err = errors.New("misgreeted") }
+func (tr *transcript) SentWrongGreeting() { tr.err = errors.New("wrong greeting") }
 
 func (tr *transcript) Failed(err error) { tr.err = err }
 

@@ -25,12 +25,12 @@ func (c *Client) listensOn(port int) bool {
 }
 
 // callees returns the workers that a caller may mean by an address, including those that have ended, and its port.
-// An assistant calls other assistants.
-func (r *run) callees(caller plan.Replica, address string, forAssistant bool) (all []*Client, port int) {
+// An auxiliary server calls only other auxiliary servers.
+func (r *run) callees(caller plan.Replica, address string, forAuxiliary bool) (all []*Client, port int) {
 	host, text, _ := net.SplitHostPort(address)
 	port, _ = strconv.Atoi(text)
-	candidates := r.currentAssistants()
-	if !forAssistant {
+	candidates := r.currentAuxiliaries()
+	if !forAuxiliary {
 		candidates = r.workers()
 	}
 	for _, c := range candidates {
@@ -49,7 +49,7 @@ func (r *run) callees(caller plan.Replica, address string, forAssistant bool) (a
 func (c *Client) dialWorker(address string) (_ net.Conn, isKnown bool, _ error) {
 	caller := c.Replica(c.Worker)
 	caller.Number = cmp.Or(c.arrival, caller.Number)
-	callees, port := c.run.callees(caller, address, c.assists)
+	callees, port := c.run.callees(caller, address, c.isAuxiliary)
 	if len(callees) == 0 || c.Worker == 0 {
 		return nil, false, nil
 	}

@@ -111,7 +111,7 @@ func (r *run) runCheck() (_ commandResult, firstAccess int, ok bool) {
 	var startup startupChanges
 	if r.setting.CheckCalls {
 		servers, startup = r.serversForCheck()
-		defer r.dismiss(servers)
+		defer r.killAuxiliaries(servers)
 	}
 	if r.isUnknown() {
 		return commandResult{}, 0, false
@@ -129,10 +129,10 @@ func (r *run) runCheck() (_ commandResult, firstAccess int, ok bool) {
 	if check.client.isUnanswered.Load() {
 		check.trouble = cmp.Or(check.trouble, "does not respond")
 	}
-	isHeir := servers[0].thawed != nil
+	wasKept := servers[0].thawed != nil
 	switch {
 	case r.restart.Load():
-	case isHeir && !r.Calm && (check.trouble != "" || r.Unknown != ""): // a fault may have left it broken connections
+	case wasKept && !r.Calm && (check.trouble != "" || r.Unknown != ""): // a fault may have left it broken connections
 		r.setting.restartsForCheck, r.Unknown = true, "the run is restarted"
 		r.restart.Store(true)
 	case r.Unknown != "":
@@ -157,22 +157,22 @@ func (check *commandResult) addLog(server *Client) {
 	check.read.calls = check.read.calls || read.calls
 }
 
-// serversForCheck returns an heir for each program that is a server. If any is missing, it starts new servers.
+// serversForCheck returns a kept server for each program that is a server. If any is missing, it starts new servers.
 func (r *run) serversForCheck() ([]*Client, startupChanges) {
-	heirs := r.currentAssistants()
-	slices.SortFunc(heirs, func(a, b *Client) int { return cmp.Or(r.faultsOf(a)-r.faultsOf(b), a.Worker-b.Worker) })
+	kept := r.currentAuxiliaries()
+	slices.SortFunc(kept, func(a, b *Client) int { return cmp.Or(r.faultsOf(a)-r.faultsOf(b), a.Worker-b.Worker) })
 	var chosen []*Client
 	programs := map[string]bool{}
-	for _, c := range heirs {
+	for _, c := range kept {
 		if program := c.Replica(c.Worker).Program; !programs[program] && !c.Ended() {
 			programs[program], chosen = true, append(chosen, c)
 		}
 	}
 	if len(chosen) == 0 || slices.ContainsFunc(r.ServerPrograms, func(name string) bool { return !programs[name] }) {
-		r.dismiss(heirs)
+		r.killAuxiliaries(kept)
 		return r.startForCheck()
 	}
-	r.dismiss(slices.DeleteFunc(heirs, func(c *Client) bool { return slices.Contains(chosen, c) }))
+	r.killAuxiliaries(slices.DeleteFunc(kept, func(c *Client) bool { return slices.Contains(chosen, c) }))
 	for _, c := range chosen {
 		close(c.thawed)
 	}
@@ -201,7 +201,7 @@ func (r *run) startForCheck() ([]*Client, startupChanges) {
 	var firstAccess int
 	r.locked(func() { firstAccess = len(r.Accesses) })
 	files := r.hashDir()
-	servers := r.startAssistants()
+	servers := r.startAuxiliaries()
 	changes := startupChanges{keys: map[trace.Location]bool{}, files: r.hashDir() != files}
 	r.mu.Lock()
 	defer r.mu.Unlock()

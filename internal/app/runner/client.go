@@ -28,11 +28,11 @@ type Client struct {
 	// servers are those that the preparation or the check may call. isUnanswered is true if one has not responded.
 	servers      []*Client
 	isUnanswered atomic.Bool
-	// assists is true for an assistant. heir is the assistant that has taken over a worker's process, and it runs once
-	// its channel thawed is closed.
-	assists bool
-	heir    atomic.Pointer[Client]
-	thawed  chan struct{}
+	// isAuxiliary is true for an auxiliary server. kept is the one that has taken over this worker's process for the
+	// check. It runs once its channel thawed is closed.
+	isAuxiliary bool
+	kept        atomic.Pointer[Client]
+	thawed      chan struct{}
 	// When the actor ends, exit is set and killed is closed.
 	exit   trace.Exit
 	killed chan struct{}
@@ -87,7 +87,7 @@ func (r *run) newClient(worker, number int) *Client {
 }
 
 // isWorker reports whether the actor's requests are recorded, and suffer faults.
-func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil && !c.assists }
+func (c *Client) isWorker() bool { return c.Worker > 0 && c.replica == nil && !c.isAuxiliary }
 
 // Locates reports whether the actor must find the source line of each request, even if that is slow.
 func (c *Client) Locates() bool { return c.Locate && c.isWorker() }
@@ -107,7 +107,7 @@ func (c *Client) running() Instance {
 
 func (c *Client) kill(instance Instance) {
 	time.Sleep(untilSlot(c.slot(), 0)) // the actor may be in the middle of a write
-	if c.heir.Load() == nil {
+	if c.kept.Load() == nil {
 		instance.Kill()
 	}
 }
@@ -197,7 +197,7 @@ func (c *Client) Requests() int { return int(c.requests.Load()) }
 // Step is called whenever the actor is about to run, and blocks while the actor is paused. A pause that is
 // planned for a time begins here, before the actor sends a request and so starts its timeout.
 func (c *Client) Step() {
-	if c.heir.Load() == nil {
+	if c.kept.Load() == nil {
 		c.step()
 	}
 	c.acting().awaitThaw()

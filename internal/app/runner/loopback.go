@@ -49,7 +49,7 @@ func (c *Client) dialLocal(to *Client, port int) (net.Conn, error) {
 	r := c.run
 	near, far := newLoopback(c, to)
 	switch {
-	case to == c, c.assists:
+	case to == c, c.isAuxiliary:
 	case c.Worker == 0:
 		observeCall(near, far)
 	case to == c.replica: // a shared replica works for the request's own worker
@@ -133,7 +133,7 @@ func (l *loopback) Write(b []byte) (int, error) {
 		return 0, net.ErrClosed
 	}
 	b = slices.Clone(b)
-	isObserved := l.client.heir.Load() == nil // the connection of a worker may outlive it
+	isObserved := l.client.kept.Load() == nil // the connection of a worker may outlive it
 	if isObserved {
 		l.sent(b)
 	}

@@ -32,7 +32,7 @@ func (c *Client) dialProvider(address string) *tap {
 	r := c.run
 	host, text, _ := net.SplitHostPort(address)
 	port, _ := strconv.Atoi(text)
-	mayCall := c.isWorker() || c.assists || ((c.isSetup || c.prepares) && !isLocal(host))
+	mayCall := c.isWorker() || c.isAuxiliary || ((c.isSetup || c.prepares) && !isLocal(host))
 	isOwn := isLocal(host) && slices.Contains(c.OwnPorts, port)
 	if r.provider == nil || !mayCall || isOwn || deployment.LooksLikeStore(address) {
 		return nil
@@ -115,8 +115,8 @@ func (o callObserver) Failed(err error) {
 	}
 }
 
-// Misgreeted repeats the run without the greeting.
-func (o callObserver) Misgreeted() {
+// SentWrongGreeting repeats the run without SMTP's greeting, which a client of HTTP has got.
+func (o callObserver) SentWrongGreeting() {
 	r := o.tap.client.run
 	r.locked(func() { r.WebServers = appendNew(slices.Clip(r.WebServers), o.tap.dialed) })
 	r.restart.Store(true)

@@ -45,7 +45,7 @@ func withoutEscapes(text string) string {
 
 // Print records a line of output.
 func (c *Client) Print(line string) {
-	if c.Worker == 0 || c.assists {
+	if c.Worker == 0 || c.isAuxiliary {
 		c.printForCommand(line)
 	} else if !c.Ended() && !c.isErrorPage(line) {
 		c.noteFrame(line)
@@ -82,7 +82,7 @@ func (c *Client) isErrorPage(line string) bool {
 // left out, because --once would mistake a quoted print statement for its output.
 func (c *Client) PrintError(line string) {
 	switch {
-	case c.Worker == 0 || c.assists:
+	case c.Worker == 0 || c.isAuxiliary:
 		c.printForCommand(line)
 	case !c.Ended():
 		c.printError(line)

@@ -31,7 +31,7 @@ func (s *stage) prepareApart() (isReady bool, err error) {
 	if s.hasOwnServers() {
 		err = s.prepareWithMembers()
 	} else {
-		err = s.prepareWithAssistants()
+		err = s.prepareWithAuxiliaries()
 	}
 	if err == nil && !s.isUnknown() {
 		s.endStartup()
@@ -51,7 +51,7 @@ func (s *stage) prepareWithMembers() error {
 	isOther := func(c *Client) bool { return !slices.Contains(s.ServerPrograms, c.Replica(c.Worker).Program) }
 	servers := slices.DeleteFunc(slices.Clone(s.members()), isOther)
 	if len(servers) == 0 {
-		return s.prepareWithAssistants()
+		return s.prepareWithAuxiliaries()
 	}
 	s.startTogether(servers)
 	err := s.runPreparation(servers)
@@ -59,14 +59,14 @@ func (s *stage) prepareWithMembers() error {
 	return err
 }
 
-func (s *stage) prepareWithAssistants() error {
+func (s *stage) prepareWithAuxiliaries() error {
 	if s.script.ColdStart {
 		const remark = "servers that start together on the data of the setup alone: --prepare needs a server first"
 		s.locked(func() { s.remark(remark) })
 	}
-	servers := s.startAssistants()
+	servers := s.startAuxiliaries()
 	err := s.runPreparation(servers)
-	s.dismiss(servers)
+	s.killAuxiliaries(servers)
 	time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
 	return err
 }

@@ -75,7 +75,7 @@ func (r *run) addAccess(server string, s *history.Server) {
 	}
 	var sender *Client
 	worker, _ := strconv.Atoi(strings.TrimPrefix(s.Client, "c"))
-	if worker >= 1 && worker <= len(r.clients) && r.clients[worker-1].heir.Load() == nil {
+	if worker >= 1 && worker <= len(r.clients) && r.clients[worker-1].kept.Load() == nil {
 		sender = r.clients[worker-1]
 		r.linkToRequest(&a, r.sequencer.sender(worker), s)
 	}

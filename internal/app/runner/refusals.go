@@ -18,7 +18,7 @@ const maxRefusals = 100
 // tolerate records a refused connection if the run may still have a verdict, and reports whether it may.
 // It may not if the setup or the check has missed its server, or a worker its store.
 func (c *Client) tolerate(address string) bool {
-	if c.assists {
+	if c.isAuxiliary {
 		return !deployment.LooksLikeStore(address)
 	}
 	if !c.isWorker() {

@@ -80,10 +80,10 @@ type run struct {
 	decoder     *decoder
 	// clients are the workers.
 	clients []*Client
-	// assistants are the servers that work for the preparation or the check.
-	assistants []*Client
-	printed    []printedLine
-	marks      []mark
+	// auxiliaries are the servers that work for the preparation or the check.
+	auxiliaries []*Client
+	printed     []printedLine
+	marks       []mark
 	// fastForward is nil in an exact run.
 	fastForward *fastForward
 	// pending are the faults that have yet to strike.
@@ -327,7 +327,7 @@ func (r *run) runActors() error {
 		return err
 	}
 	r.noteStartingData()
-	defer func() { r.dismiss(r.currentAssistants()) }()
+	defer func() { r.killAuxiliaries(r.currentAuxiliaries()) }()
 	if err := r.runWorkers(); err != nil {
 		return err
 	}
@@ -344,7 +344,7 @@ func (r *run) runActors() error {
 		r.recordState()
 	}
 	err := r.checkInvariant()
-	r.dismiss(r.currentAssistants()) // the check may not have run
+	r.killAuxiliaries(r.currentAuxiliaries()) // the check may not have run
 	r.markChecked()
 	if s := r.scheduler.Load(); s != nil {
 		s.recorder.finish()

@@ -163,8 +163,8 @@ func (w pipeline) stopOf(p plan.Plan) time.Duration {
 	return max(stop, w.job.stopOf(p))
 }
 
-// stopOfLoops gives a run with faults the time for a takeover. With a check, all such runs have one length, for
-// which a run without faults vouches.
+// stopOfLoops gives a run with faults the time for a takeover. With a check, all such runs have one length, so that
+// one run without faults can show that the check passes at that length.
 func (w pipeline) stopOfLoops(p plan.Plan) time.Duration {
 	switch {
 	case w.hasCheck && !p.IsCalm() && w.extends:

@@ -35,7 +35,8 @@ func (t *takeovers) count(f *facts.Facts) bool {
 }
 
 // takeoverPlans returns the longer plans. Their last worker is the newcomer. They all have the same times for its
-// start and for the stop, so that one run without a fault vouches for all, and one original serves the newcomer.
+// start and for the stop, so that one run without a fault is the control for all, and one original serves the
+// newcomer.
 func (n *planner) takeoverPlans(points []point) (plans []plan.Plan) {
 	var arrival, stop time.Duration
 	add := func(p point, at time.Duration, fault plan.Fault) {

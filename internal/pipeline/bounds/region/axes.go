@@ -39,7 +39,7 @@ func axesOf(r *bounds.Result) (x, y Axis) {
 }
 
 // candidates returns at least two bounds that affect a search. The TTL is none of them: a longer one can be
-// worse, so a point would not vouch for its neighbors.
+// worse, so a point would imply nothing about its neighbors.
 func candidates(b bounds.Bounds) []bounds.Dimension {
 	dimensions := slices.DeleteFunc(b.Effective(), func(d bounds.Dimension) bool { return d == bounds.TTL })
 	switch {

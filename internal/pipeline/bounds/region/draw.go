@@ -88,9 +88,9 @@ func (c *canvas) say(ink ladder.Ink, align ladder.Align, x, y float64, words str
 	c.pen.Say(ladder.Text{Ink: ink, Size: textSize, Align: align, X: x, Y: y, Says: words})
 }
 
-// shade fills the rectangles between a corner of the plot and each point that vouches for one.
-func (c *canvas) shade(vouches func(Point) bool, corner Point, fill ladder.Ink) {
-	points := slices.DeleteFunc(slices.Clone(c.Own.Points), func(p Point) bool { return !vouches(p) })
+// shade fills the rectangles between a corner of the plot and each point that belongs to the area.
+func (c *canvas) shade(isInArea func(Point) bool, corner Point, fill ladder.Ink) {
+	points := slices.DeleteFunc(slices.Clone(c.Own.Points), func(p Point) bool { return !isInArea(p) })
 	if len(points) == 0 {
 		return
 	}
@@ -258,10 +258,10 @@ func (c *canvas) sayWithin(t ladder.Text, area box, avoided []box) bool {
 }
 
 // nameArea labels a shaded area, in the largest of its rectangles that has room.
-func (c *canvas) nameArea(vouches func(Point) bool, corner Point, ink ladder.Ink, words string) {
+func (c *canvas) nameArea(isInArea func(Point) bool, corner Point, ink ladder.Ink, words string) {
 	var areas []box
 	for _, p := range c.Own.Points {
-		if from, to := c.at(corner.X, corner.Y), c.at(p.X, p.Y); vouches(p) {
+		if from, to := c.at(corner.X, corner.Y), c.at(p.X, p.Y); isInArea(p) {
 			areas = append(areas, box{min(from.X, to.X), min(from.Y, to.Y), max(from.X, to.X), max(from.Y, to.Y)})
 		}
 	}

@@ -1,7 +1,7 @@
 // Package region finds and draws the values of two bounds at which a lock does no harm.
 //
-// Every point comes from a search. Bounds mean "up to", so a point without harm vouches for all milder
-// ones, and a harmful point for all harsher ones. Nothing else is shaded.
+// Every point comes from a search. Bounds mean "up to", so a point without harm implies the same for all
+// milder ones, and a harmful point for all harsher ones. Nothing else is shaded.
 package region
 
 import (

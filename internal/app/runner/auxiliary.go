@@ -12,12 +12,12 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// An assistant is a server that works for the preparation or the check, and not for the plan. Like them, it suffers no
-// faults and leaves no events. It is either started for that purpose, or is the heir of a worker: the same process,
-// which is frozen instead of killed when the worker is stopped.
+// An auxiliary server works for the preparation or the check, and not for the plan. Like them, it suffers no faults and
+// leaves no events. It is either started for that purpose, or kept from the run: the process of a worker is then frozen
+// instead of killed when the worker is stopped.
 
-// startAssistants starts one replica of each program that is a server. They must be dismissed.
-func (r *run) startAssistants() (servers []*Client) {
+// startAuxiliaries starts one replica of each program that is a server. The caller must kill them.
+func (r *run) startAuxiliaries() (servers []*Client) {
 	setting := *r.setting
 	setting.Uncopied, setting.Verified = NoCopies, nil // the originals are for other times
 	setting.replicas = &roster{program: r.setting.replicas.program, serves: r.setting.Serves()}
@@ -26,10 +26,10 @@ func (r *run) startAssistants() (servers []*Client) {
 	}
 	for i := range max(len(r.ServerPrograms), 1) {
 		c := r.newClient(i+1, commandNumber)
-		c.Setting, c.assists = &setting, true
+		c.Setting, c.isAuxiliary = &setting, true
 		servers = append(servers, c)
 	}
-	r.locked(func() { r.assistants = servers })
+	r.locked(func() { r.auxiliaries = servers })
 	r.startTogether(servers)
 	return servers
 }
@@ -57,56 +57,57 @@ func (r *run) startTogether(servers []*Client) {
 func (c *Client) lastWords() string {
 	var lines []string
 	c.run.locked(func() { lines = c.log.output })
-	if !c.assists {
+	if !c.isAuxiliary {
 		lines = c.run.rawLines(c.Worker)
 	}
 	return c.WithDirections(cmp.Or(format.OneLine(format.Excerpt(lines)), "it printed nothing"))
 }
 
-// dismiss kills assistants.
-func (r *run) dismiss(servers []*Client) {
+// killAuxiliaries ends the given auxiliary servers.
+func (r *run) killAuxiliaries(servers []*Client) {
 	for _, c := range servers {
 		c.end(trace.Exit{Stopped: true})
 		c.kill(c.running())
 	}
-	isDismissed := func(c *Client) bool { return slices.Contains(servers, c) }
-	r.locked(func() { r.assistants = slices.DeleteFunc(r.assistants, isDismissed) })
+	isKilled := func(c *Client) bool { return slices.Contains(servers, c) }
+	r.locked(func() { r.auxiliaries = slices.DeleteFunc(r.auxiliaries, isKilled) })
 }
 
-// currentAssistants returns the assistants that have not been dismissed.
-func (r *run) currentAssistants() []*Client {
+// currentAuxiliaries returns the auxiliary servers that have not been killed.
+func (r *run) currentAuxiliaries() []*Client {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.assistants)
+	return slices.Clone(r.auxiliaries)
 }
 
-// stop ends a worker whose time is over. A server that is at rest gets an heir if the check needs one.
+// stop ends a worker whose time is over. A server that is at rest is kept if the check needs one.
 func (c *Client) stop() {
 	r := c.run
 	isWanted := c.CheckCalls && !c.restartsForCheck && !r.Probed && c.pausedFor() <= 0
 	if isWanted && !c.Ended() && r.canStop(c.Worker) {
-		r.locked(c.bequeath)
+		r.locked(c.keepForCheck)
 	}
 	c.end(trace.Exit{Stopped: true})
 }
 
-// bequeath gives a server an heir, unless the worker is a probe. The caller holds the run's mutex.
-func (c *Client) bequeath() {
+// keepForCheck turns a worker's server into an auxiliary one, unless the worker is a probe. The caller holds
+// the run's mutex.
+func (c *Client) keepForCheck() {
 	r := c.run
-	if len(c.ports) == 0 || c.instance == nil || c.Worker > r.Workers || c.heir.Load() != nil {
+	if len(c.ports) == 0 || c.instance == nil || c.Worker > r.Workers || c.kept.Load() != nil {
 		return
 	}
-	heir := r.newClient(c.Worker, c.Worker)
-	heir.assists, heir.thawed = true, make(chan struct{})
-	heir.instance, heir.ports, heir.listenedAt = c.instance, slices.Clone(c.ports), c.listenedAt
-	r.assistants = append(r.assistants, heir)
-	c.heir.Store(heir)
+	kept := r.newClient(c.Worker, c.Worker)
+	kept.isAuxiliary, kept.thawed = true, make(chan struct{})
+	kept.instance, kept.ports, kept.listenedAt = c.instance, slices.Clone(c.ports), c.listenedAt
+	r.auxiliaries = append(r.auxiliaries, kept)
+	c.kept.Store(kept)
 }
 
 // acting returns the client for which the actor's process works now.
-func (c *Client) acting() *Client { return cmp.Or(c.heir.Load(), c) }
+func (c *Client) acting() *Client { return cmp.Or(c.kept.Load(), c) }
 
-// awaitThaw blocks an heir until the check begins, so that it changes nothing that the run has left.
+// awaitThaw blocks a kept server until the check begins, so that it changes nothing that the run has left.
 func (c *Client) awaitThaw() {
 	if c.thawed == nil {
 		return
