@@ -42,7 +42,7 @@ type Observer interface {
 	Called(*Call) func(Result)
 	// Failed is called when the service hangs up, because it cannot follow the client.
 	Failed(error)
-	// SentWrongGreeting is called when an address turns out to speak HTTP, after a client there has got SMTP's greeting.
+	// SentWrongGreeting is called when a client that has got SMTP's greeting turns out to speak HTTP.
 	SentWrongGreeting()
 }
 
