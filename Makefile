@@ -105,7 +105,7 @@ screenshots: install-test-tools ## pictures of every HTML page, in ./_artifacts
 		-artifacts -outputdir '$(CURDIR)' ./reports/page
 
 docs: ## regenerate the command reference, the lists of scenarios and severities, the causes, the track record, the table of the five locks, and the pictures
-	$(GO) test -count 1 ./cli -run TestGeneratedDocs -update-docs
+	$(GO) test -count 1 ./cli ./tests/cli -run TestGeneratedDocs -update-docs
 	$(GO) test -count 1 -tags integration ./internal/app ./tests/applications -run TestCausePages -update
 	$(GO) test -count 1 ./internal/testkit/causepage ./tests/released -update
 	./scripts/draw-finding.sh

@@ -22,6 +22,7 @@ func TestThePodsScripts(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "holdfast.yaml"), []byte("runs:\n  - {locks: [basic, redlock], scenarios: [calm, slow-work]}\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	bin := commandDirectory(t)
 	dirs := regexp.MustCompile(`/(suite|results|tmp/runs)`)
 	run := "uid-1"
 	pod := func(m manifest, env ...string) (int, string) {
@@ -29,7 +30,7 @@ func TestThePodsScripts(t *testing.T) {
 		c := m.Spec.Template.Spec.Containers[0]
 		args := slices.Concat(c.Command[1:], []string{dirs.ReplaceAllString(c.Args[0], dir)})
 		cmd := exec.Command(c.Command[0], args...)
-		cmd.Env = append(os.Environ(), append(env, "GATE_RUN="+run, "PATH="+filepath.Dir(binary(t))+":"+os.Getenv("PATH"))...)
+		cmd.Env = append(os.Environ(), append(env, "GATE_RUN="+run, "PATH="+bin+":"+os.Getenv("PATH"))...)
 		cmd.Dir = t.TempDir()
 		out, _ := cmd.CombinedOutput() // the caller checks the exit code
 		return cmd.ProcessState.ExitCode(), string(out)
@@ -64,4 +65,18 @@ func TestThePodsScripts(t *testing.T) {
 	refused("shard-2.json: a result of another gate run")
 	run = merge.Spec.Template.Spec.Containers[0].Env[0].Value // the unedited default
 	refused("--run-id is empty")
+}
+
+// commandDirectory returns a directory in which the test binary is the command holdfast.
+func commandDirectory(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	self, err := os.Executable()
+	if err == nil {
+		err = os.Symlink(self, filepath.Join(dir, "holdfast"))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }

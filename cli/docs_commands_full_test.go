@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -16,7 +17,7 @@ import (
 func TestCommandsAreUnderstood(t *testing.T) {
 	checker := newCommandChecker(t)
 	seen := map[string]bool{}
-	for name, text := range manual(t) {
+	for name, text := range manual.Pages(t, "..") {
 		for _, script := range scripts(text) {
 			calls, err := shellCalls(script)
 			if err != nil {
@@ -39,7 +40,7 @@ func TestCommandsAreUnderstood(t *testing.T) {
 	}
 	t.Chdir(t.TempDir())
 	for _, line := range slices.Sorted(maps.Keys(seen)) {
-		args, ok := playable(line)
+		args, ok := manual.Playable(line)
 		if !ok || len(args) < 2 || args[0] != "run" || strings.ContainsAny(line, "./") || placeholder.MatchString(line) {
 			continue
 		}

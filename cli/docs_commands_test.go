@@ -16,6 +16,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/adapter"
 	"github.com/holdfast-io/holdfast/campaign"
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -34,19 +35,19 @@ var externalTools = strings.Fields(`apt awk bundle cargo cat cd composer cp curl
 // commands quoted in the text.
 func scripts(page string) []string {
 	var out []string
-	for _, m := range codeSpan.FindAllStringSubmatch(prose(page), -1) {
+	for _, m := range codeSpan.FindAllStringSubmatch(manual.Prose(page), -1) {
 		if code := strings.Join(strings.Fields(m[1]), " "); inlineCommand.MatchString(code) {
 			out = append(out, code)
 		}
 	}
-	for _, f := range fences(strings.Split(page, "\n")) {
-		switch f.language {
+	for _, f := range manual.Fences(strings.Split(page, "\n")) {
+		switch f.Language {
 		case "sh", "bash", "shell":
-			out = append(out, strings.Join(f.text, "\n"))
+			out = append(out, strings.Join(f.Text, "\n"))
 		case "console":
-			for i, line := range f.text {
+			for i, line := range f.Text {
 				if strings.HasPrefix(line, "$ ") {
-					command, _ := fence{text: f.text[i:]}.typed()
+					command, _ := manual.Fence{Text: f.Text[i:]}.Typed()
 					out = append(out, command)
 				}
 			}

@@ -79,7 +79,7 @@ func TestExploreTextOfASoundLock(t *testing.T) {
 
 // After Ctrl-C, the findings so far are printed.
 func TestExploreInterrupted(t *testing.T) {
-	cmd := exec.CommandContext(context.Background(), binary(t), "explore", "basic", "--depth", "2", "--out", "")
+	cmd := exec.CommandContext(context.Background(), os.Args[0], "explore", "basic", "--depth", "2", "--out", "")
 	cmd.Dir = t.TempDir()
 	var out, errs bytes.Buffer
 	news := &firstLine{w: &errs, seen: make(chan struct{})}
@@ -118,13 +118,6 @@ func (f *firstLine) Write(b []byte) (int, error) {
 		f.once.Do(func() { close(f.seen) })
 	}
 	return f.w.Write(b)
-}
-
-func TestExploreStopsIfTheLockCannotRun(t *testing.T) {
-	r := programIn(t, t.TempDir(), []string{"PATH=" + t.TempDir()}, "explore", "etcd").want(t, reports.ExitUnknown, "etcd-server")
-	for _, claim := range []string{"correctly rejected", "hangs", "classes"} {
-		r.lacks(t, claim)
-	}
 }
 
 func TestExploreFailsOnTheChosenSeverity(t *testing.T) {

@@ -99,7 +99,7 @@ func newHelp(root *cobra.Command) *cobra.Command {
 			if err != nil || target == nil || len(rest) > 0 {
 				return unknownWord("command", strings.Join(args, " "), verbs(root), "holdfast --help")
 			}
-			if all {
+			if all && target != root { // the root has no flags to fold, and keeps its name in an annotation
 				target.Annotations = map[string]string{showsAllFlags: "true"}
 			}
 			return target.Help()

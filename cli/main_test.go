@@ -3,30 +3,16 @@ package cli
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/holdfast-io/holdfast/cli/builtin"
 	"github.com/holdfast-io/holdfast/cli/servers"
-	"github.com/holdfast-io/holdfast/cluster/container"
-	"github.com/holdfast-io/holdfast/cluster/process"
-	"github.com/holdfast-io/holdfast/harness"
 	"github.com/holdfast-io/holdfast/internal/testkit/golden"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
-	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
-
-// scratch is a directory shared by all tests.
-var scratch string
 
 // whole is the full program, as in cmd/holdfast.
 var whole = Program{Catalogue: builtin.Locks(), Servers: servers.Real()}
@@ -41,49 +27,13 @@ func wholeDependencies(t testing.TB) *dependencies {
 	return has
 }
 
-// binary builds cmd/holdfast once, without the race detector, and returns its path.
-func binary(t testing.TB) string {
-	t.Helper()
-	path, err := built()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
-var built = sync.OnceValues(func() (string, error) {
-	path := filepath.Join(scratch, "holdfast")
-	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", path, "../cmd/holdfast").CombinedOutput()
-	if err != nil {
-		err = fmt.Errorf("build holdfast: %w\n%s", err, out)
-	}
-	return path, err
-})
-
-// TestMain lets the test binary act as its own children: a command that runs in this process starts
-// the binary again as a worker.
+// TestMain lets the test binary act as the program when it is started with a command. A command that runs in this
+// process starts its workers in that way.
 func TestMain(m *testing.M) {
-	if kind := os.Getenv(ownVariable); kind != "" {
-		userProgram(kind).Main()
-	}
-	if len(os.Args) > 1 && (os.Args[1] == harness.WorkerVerb || os.Args[1] == childVerb || os.Args[1] == testWorkerVerb) {
+	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
 		whole.Main()
 	}
-	os.Exit(testMain(m))
-}
-
-func testMain(m *testing.M) int {
-	var err error
-	if scratch, err = os.MkdirTemp("", "holdfast-cli-test-"); err != nil {
-		panic(err)
-	}
-	defer os.RemoveAll(scratch)
-	code := m.Run()
-	if err := storetest.Stop(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		code = 1
-	}
-	return code
+	os.Exit(m.Run())
 }
 
 // result is the exit code and output of a command line.
@@ -98,27 +48,6 @@ func invoke(t *testing.T, args ...string) result {
 	var out, errs bytes.Buffer
 	code := whole.execute(context.Background(), args, strings.NewReader(""), &out, &errs)
 	return result{code: code, out: out.String(), errs: errs.String()}
-}
-
-// program runs a command line in a new process and a new directory.
-func program(t *testing.T, env []string, args ...string) result {
-	t.Helper()
-	return programIn(t, t.TempDir(), env, args...)
-}
-
-// programIn is like program, but runs in dir.
-func programIn(t *testing.T, dir string, env []string, args ...string) result {
-	t.Helper()
-	cmd := exec.Command(binary(t), args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	err := cmd.Run()
-	var exit *exec.ExitError
-	if err != nil && !errors.As(err, &exit) {
-		t.Fatal(err)
-	}
-	return result{code: cmd.ProcessState.ExitCode(), out: out.String(), errs: errs.String()}
 }
 
 // want checks the exit code, and that stdout or stderr contains each of the words.
@@ -149,19 +78,6 @@ func (r result) lacks(t *testing.T, word string) {
 	}
 }
 
-// needServers declares that a test needs real servers.
-func needServers(t *testing.T) {
-	t.Helper()
-	needs.Met(t, process.Available())
-}
-
-// needContainers is needServers for containers: an engine and our image.
-func needContainers(t *testing.T) {
-	t.Helper()
-	needServers(t)
-	needs.Docker(t, container.Available)
-}
-
 func put(t *testing.T, path, text string) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -180,20 +96,17 @@ func write(t *testing.T, name, content string) string {
 	return path
 }
 
-// unusedAddr reserves an address at which no server listens.
-func unusedAddr(t *testing.T) string {
+func read(t *testing.T, path string) string {
 	t.Helper()
-	s, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)
+	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = unix.Close(s) }) // it never had a connection
-	if err := unix.Bind(s, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
-		t.Fatal(err)
-	}
-	at, err := unix.Getsockname(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fmt.Sprintf("127.0.0.1:%d", at.(*unix.SockaddrInet4).Port)
+	return string(b)
+}
+
+// oneRun returns the path of a suite that runs one scenario once for each of the comma-separated locks.
+func oneRun(t *testing.T, locks, scenario string) string {
+	t.Helper()
+	return write(t, "suite.yaml", "runs: [{locks: ["+locks+"], scenarios: ["+scenario+"], seeds: 1}]\n")
 }

@@ -20,7 +20,7 @@ func TestProgressOnATerminal(t *testing.T) {
 	} {
 		const columns = 100
 		file, written, said := terminal(t, columns)
-		cmd := exec.Command(binary(t), append(strings.Fields(args), "--out=")...)
+		cmd := exec.Command(os.Args[0], append(strings.Fields(args), "--out=")...)
 		cmd.Dir, cmd.Env, cmd.Stderr = t.TempDir(), append(os.Environ(), "TERM=xterm-256color", "NO_COLOR="), file
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)

@@ -4,9 +4,12 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -103,3 +106,24 @@ func TestPasswordsAreRejectedInOtherArguments(t *testing.T) {
 }
 
 func sorted(list []string) []string { slices.Sort(list); return list }
+
+// checkNoPassword fails the test if the password appears in the output or in any file under dir.
+func checkNoPassword(t *testing.T, dir string, r result) {
+	t.Helper()
+	if strings.Contains(r.out+r.errs, "s3cr3t") {
+		t.Errorf("the password is printed:\n%s%s", r.out, r.errs)
+	}
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		b, err := os.ReadFile(path)
+		if strings.Contains(string(b), "s3cr3t") {
+			t.Errorf("%s has the password", path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -16,7 +16,7 @@ import (
 func redisPyAdapter(t *testing.T, r *strings.Replacer, declarations string) (dir string, env []string) {
 	t.Helper()
 	env, dir = needApplications(t), t.TempDir()
-	adapters, _ := filepath.Abs("../adapters/python")
+	adapters, _ := filepath.Abs("../../adapters/python")
 	_, err := os.Stat(adapters + "/lib")
 	needs.Met(t, err)
 	put(t, filepath.Join(dir, "mine.py"), r.Replace(read(t, filepath.Join(adapters, "redis_py.py"))))

@@ -9,38 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 )
-
-// manual gives the text of every page by its path from the module's root.
-func manual(t *testing.T) map[string]string {
-	t.Helper()
-	names := []string{"README.md", "CHANGELOG.md", "CONTRIBUTING.md"}
-	err := fs.WalkDir(os.DirFS(".."), "docs", func(name string, _ fs.DirEntry, err error) error {
-		if strings.HasSuffix(name, ".md") {
-			names = append(names, name)
-		}
-		return err
-	})
-	if err != nil || len(names) < 30 {
-		t.Fatalf("%d pages in docs (%v): the test looks in the wrong place", len(names), err)
-	}
-	pages := map[string]string{}
-	for _, name := range names {
-		pages[name] = read(t, filepath.Join("..", name))
-	}
-	return pages
-}
-
-// prose is a page without its fenced blocks.
-func prose(text string) string {
-	lines := strings.Split(text, "\n")
-	for _, f := range fences(lines) {
-		for i := f.first - 1; i <= f.last; i++ { // with the backquotes, which would open a code span
-			lines[i] = ""
-		}
-	}
-	return strings.Join(lines, "\n")
-}
 
 var (
 	pageLink  = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -52,7 +23,7 @@ var (
 // anchors are what GitHub makes of a page's headings.
 func anchors(text string) []string {
 	var out []string
-	for _, h := range heading.FindAllStringSubmatch(prose(text), -1) {
+	for _, h := range heading.FindAllStringSubmatch(manual.Prose(text), -1) {
 		words := pageLink.ReplaceAllString(h[1], "")
 		out = append(out, strings.ReplaceAll(strings.ToLower(unsaid.ReplaceAllString(words, "")), " ", "-"))
 	}
@@ -64,7 +35,7 @@ func sources(t *testing.T, extensions ...string) map[string]string {
 	t.Helper()
 	installed := []string{".git", "node_modules", "target", "lib", "dist", "_artifacts"}
 	files := map[string]string{}
-	err := fs.WalkDir(os.DirFS(".."), ".", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS("../.."), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -72,7 +43,7 @@ func sources(t *testing.T, extensions ...string) map[string]string {
 			return fs.SkipDir
 		case name == "holdfast": // the program that make build writes
 		case !d.IsDir() && slices.Contains(extensions, path.Ext(name)):
-			files[name] = read(t, filepath.Join("..", name))
+			files[name] = read(t, filepath.Join("../..", name))
 		}
 		return nil
 	})
@@ -85,7 +56,7 @@ func sources(t *testing.T, extensions ...string) map[string]string {
 // checkLink verifies that the file to exists, and has the heading anchor if one is given.
 func checkLink(t *testing.T, pages map[string]string, from, to, anchor string) {
 	t.Helper()
-	if _, err := os.Stat(filepath.Join("..", to)); err != nil {
+	if _, err := os.Stat(filepath.Join("../..", to)); err != nil {
 		t.Errorf("%s links to %s, which does not exist", from, to)
 	} else if anchor != "" && !slices.Contains(anchors(pages[to]), anchor) {
 		t.Errorf("%s links to %s#%s, but the headings there are %v", from, to, anchor, anchors(pages[to]))
@@ -97,10 +68,10 @@ var contributorsPages = []string{"explanation/whats-here.md", "how-to/extending.
 
 // TestLinksLeadSomewhere checks every relative link, and that the index lists every page.
 func TestLinksLeadSomewhere(t *testing.T) {
-	pages := manual(t)
+	pages := manual.Pages(t, "../..")
 	links := 0
 	for name, text := range pages {
-		for _, m := range slices.Concat(pageLink.FindAllStringSubmatch(prose(text), -1), pageImage.FindAllStringSubmatch(prose(text), -1)) {
+		for _, m := range slices.Concat(pageLink.FindAllStringSubmatch(manual.Prose(text), -1), pageImage.FindAllStringSubmatch(manual.Prose(text), -1)) {
 			target, anchor, _ := strings.Cut(m[1], "#")
 			if strings.Contains(target, "://") {
 				continue
@@ -135,7 +106,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 
 // TestSourceLinksLeadSomewhere checks the pages named in messages, comments and templates.
 func TestSourceLinksLeadSomewhere(t *testing.T) {
-	pages := manual(t)
+	pages := manual.Pages(t, "../..")
 	link := regexp.MustCompile(`(?:[^/\w]|holdfast/blob/main/)(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
 	links := 0
 	for name, text := range sources(t, ".go", ".yml", ".yaml", ".json", ".py", ".js", ".java", ".rb", ".rs", ".sh", ".html", "") {
@@ -152,7 +123,7 @@ func TestSourceLinksLeadSomewhere(t *testing.T) {
 // TestPrintedLinksStillWork covers the links that earlier versions printed or wrote into
 // users' files. Those copies cannot be updated, so the targets must stay.
 func TestPrintedLinksStillWork(t *testing.T) {
-	pages := manual(t)
+	pages := manual.Pages(t, "../..")
 	for _, link := range []string{"adapters.md", "adapters.md#the-file", "explore.md", "go-test.md", "risk.md", "virtual-time.md", "your-own-lock.md"} {
 		name, anchor, _ := strings.Cut(link, "#")
 		text, ok := pages["docs/"+name]
@@ -174,16 +145,16 @@ func TestPagesNameWhatIsThere(t *testing.T) {
 		code.WriteString(text)
 	}
 	tests, files := 0, 0
-	for name, text := range manual(t) {
-		for _, m := range ofATest.FindAllStringSubmatch(prose(text), -1) {
+	for name, text := range manual.Pages(t, "../..") {
+		for _, m := range ofATest.FindAllStringSubmatch(manual.Prose(text), -1) {
 			tests++
 			if !strings.Contains(code.String()+text, "func "+m[1]+"(") {
 				t.Errorf("%s: there is no function %s", name, m[1])
 			}
 		}
-		for _, m := range inCode.FindAllStringSubmatch(prose(text), -1) {
+		for _, m := range inCode.FindAllStringSubmatch(manual.Prose(text), -1) {
 			files++
-			if _, err := os.Stat("../" + m[1]); err != nil {
+			if _, err := os.Stat("../../" + m[1]); err != nil {
 				t.Errorf("%s: there is no file %s", name, m[1])
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -19,7 +20,7 @@ import (
 func TestCheckExamples(t *testing.T) {
 	sections, _ := checkSections(t)
 	example := regexp.MustCompile("Example: `(holdfast run [^`]+)`\\sreports\\s`([a-z-]+)`")
-	t.Chdir("..")
+	t.Chdir("../..")
 	for _, name := range slices.Sorted(maps.Keys(sections)) {
 		m := example.FindStringSubmatch(sections[name])
 		if m == nil {
@@ -28,7 +29,7 @@ func TestCheckExamples(t *testing.T) {
 			}
 			continue
 		}
-		args, ok := playable(m[1])
+		args, ok := manual.Playable(m[1])
 		if !ok {
 			continue // needs real servers
 		}

@@ -38,6 +38,10 @@ func productCode(t *testing.T) string {
 
 func TestEnvironmentVariablesAreDocumented(t *testing.T) {
 	code := productCode(t)
+	runIDs := captures(`"(\w+)"`, strings.Join(captures(`var ciRuns = (.*)`, code), " "))
+	if !slices.Equal(runIDs, slices.Sorted(slices.Values(ciRuns))) {
+		t.Errorf("the program reads the ID of a run from %v, and these tests know %v", runIDs, ciRuns)
+	}
 	used := slices.Concat(ciRuns, captures(`"(HOLDFAST_[A-Z_]+)["=]`, code), captures(`os\.(?:Getenv|LookupEnv)\("(\w+)"\)`, code))
 	constants := captures(`os\.(?:Getenv|LookupEnv)\((?:\w+\.)?(\w+)\)`, code)
 	definition := regexp.MustCompile(`\b(?:` + strings.Join(constants, "|") + `) += "([A-Z][A-Z_]+)"`)
@@ -49,7 +53,7 @@ func TestEnvironmentVariablesAreDocumented(t *testing.T) {
 			used = append(used, m[1])
 		}
 	}
-	documented := captures("`([A-Z][A-Z_]+)`", read(t, "../docs/reference/environment.md"))
+	documented := captures("`([A-Z][A-Z_]+)`", read(t, "../../docs/reference/environment.md"))
 	slices.Sort(used)
 	used = slices.Compact(used)
 	for _, name := range used {
@@ -67,13 +71,13 @@ func TestEnvironmentVariablesAreDocumented(t *testing.T) {
 func TestFileFormatsAreDocumented(t *testing.T) {
 	const format = `(holdfast/[a-z-]+/v\d+)`
 	want := captures(`"`+format+`"`, productCode(t))
-	if got := captures(format, read(t, "../docs/reference/files.md")); len(want) == 0 || !slices.Equal(got, want) {
+	if got := captures(format, read(t, "../../docs/reference/files.md")); len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("docs/reference/files.md lists %v, want %v", got, want)
 	}
 }
 
 func TestExitCodesAreDocumented(t *testing.T) {
-	got := captures(`(?m)^\| (\d+) \|`, read(t, "../docs/reference/exit-codes.md"))
+	got := captures(`(?m)^\| (\d+) \|`, read(t, "../../docs/reference/exit-codes.md"))
 	want := strings.Fields(fmt.Sprint(reports.ExitExpected, reports.ExitViolation, reports.ExitUnknown, reports.ExitError, exitUsage))
 	if !slices.Equal(got, want) {
 		t.Errorf("docs/reference/exit-codes.md lists %v, want %v", got, want)
@@ -84,7 +88,7 @@ func TestExitCodesAreDocumented(t *testing.T) {
 // Sections about other topics have capitalized headings.
 func checkSections(t *testing.T) (sections map[string]string, order []string) {
 	sections = map[string]string{}
-	for _, section := range strings.Split(read(t, "../docs/reference/checks.md"), "\n## ")[1:] {
+	for _, section := range strings.Split(read(t, "../../docs/reference/checks.md"), "\n## ")[1:] {
 		if name, text, _ := strings.Cut(section, "\n"); name == strings.ToLower(name) {
 			sections[name], order = text, append(order, name)
 		}
@@ -113,7 +117,7 @@ func TestEveryCheckIsExplained(t *testing.T) {
 
 // TestTheHistoryIsShownAsItIs compares the excerpts in docs/reference/history.md with real runs.
 func TestTheHistoryIsShownAsItIs(t *testing.T) {
-	page := read(t, "../docs/reference/history.md")
+	page := read(t, "../../docs/reference/history.md")
 	t.Chdir(t.TempDir())
 	var runs strings.Builder
 	for _, run := range []string{"kleppmann-gc-pause/basic", "kleppmann-fencing/basic+fence"} {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 )
 
 // severitiesIntro has ^ in place of the backquotes that a raw string cannot contain.
@@ -64,7 +65,7 @@ var waiverScopes = map[judge.Waiver]string{
 // describedKinds returns every "check: kind" that has a description. The table of checks alone
 // would miss the kinds that no scenario can expect, such as those of conduct.
 func describedKinds(t *testing.T) []string {
-	names := captures(`(?m)^\t"([a-z-]+: [a-z-]+)":`, read(t, "../checker/checks/kinds.go"))
+	names := captures(`(?m)^\t"([a-z-]+: [a-z-]+)":`, read(t, "../../checker/checks/kinds.go"))
 	for _, c := range checks.All() {
 		for _, kind := range c.Kinds {
 			if name := checks.Name(c.Name, kind); !slices.Contains(names, name) {
@@ -77,13 +78,13 @@ func describedKinds(t *testing.T) []string {
 
 func severitiesPage(t *testing.T) string {
 	var b strings.Builder
-	b.WriteString(generatedNotice + strings.ReplaceAll(severitiesIntro, "^", "`"))
+	b.WriteString(manual.Notice + strings.ReplaceAll(severitiesIntro, "^", "`"))
 	for _, e := range judge.Exemptions() {
 		scope, ok := waiverScopes[e.Waiver]
 		if !ok {
 			t.Errorf("the waiver of the exemption %s has no description", e.Name)
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", e.Name, e.Severity, markdownCell(cmp.Or(e.Title, "(titled by its kind)")), markdownCell(e.Reason), scope)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", e.Name, e.Severity, manual.Cell(cmp.Or(e.Title, "(titled by its kind)")), manual.Cell(e.Reason), scope)
 	}
 	b.WriteString(defaultSeveritiesIntro)
 	for _, name := range describedKinds(t) {
@@ -92,7 +93,7 @@ func severitiesPage(t *testing.T) string {
 		if d.Severity == checks.Bug {
 			continue
 		}
-		fmt.Fprintf(&b, "| [%s](checks.md#%[1]s) | `%s` | %s | %s |\n", check, kind, d.Severity, markdownCell(d.Title))
+		fmt.Fprintf(&b, "| [%s](checks.md#%[1]s) | `%s` | %s | %s |\n", check, kind, d.Severity, manual.Cell(d.Title))
 	}
 	return b.String()
 }

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 )
 
 // varying matches what differs between runs or machines: wall times, lines of tests, lock tokens and import paths.
@@ -61,12 +63,12 @@ var (
 // TestPagesShowWhatIsPrinted runs the commands of the pages that need nothing
 // but the simulator.
 func TestPagesShowWhatIsPrinted(t *testing.T) {
-	root, err := filepath.Abs("..")
+	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 	executed := 0
-	for _, path := range slices.Sorted(maps.Keys(manual(t))) {
+	for _, path := range slices.Sorted(maps.Keys(manual.Pages(t, "../.."))) {
 		page, name := filepath.Join(root, path), filepath.Base(path)
 		if name == "redlock.md" {
 			continue // written by the program, and verified by a test of its own
@@ -79,22 +81,22 @@ func TestPagesShowWhatIsPrinted(t *testing.T) {
 }
 
 // writeFiles writes the files that a page shows.
-func writeFiles(t *testing.T, all []fence) {
+func writeFiles(t *testing.T, all []manual.Fence) {
 	t.Helper()
 	for _, f := range slices.Backward(all) {
-		if !slices.Contains([]string{"yaml", "clojure", "json", "csv"}, f.language) {
+		if !slices.Contains([]string{"yaml", "clojure", "json", "csv"}, f.Language) {
 			continue
 		}
 		name := ""
-		if m := inBlock.FindStringSubmatch(f.text[0]); m != nil {
+		if m := inBlock.FindStringSubmatch(f.Text[0]); m != nil {
 			name = m[1] + ".yaml"
-		} else if m := inIntro.FindStringSubmatch(f.intro); m != nil {
+		} else if m := inIntro.FindStringSubmatch(f.Intro); m != nil {
 			name = m[1]
 		}
 		if name == "" {
 			continue
 		}
-		if err := os.WriteFile(name, []byte(strings.Join(f.text, "\n")+"\n"), 0o644); err != nil {
+		if err := os.WriteFile(name, []byte(strings.Join(f.Text, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -122,13 +124,13 @@ func runPage(t *testing.T, page string) (executed int) {
 	}
 	t.Chdir(t.TempDir())
 	lines := strings.Split(string(text), "\n")
-	all := fences(lines)
+	all := manual.Fences(lines)
 	writeFiles(t, all)
 	news := map[int][]string{}
 	for i, f := range all {
-		command, shown := f.typed()
-		args, ok := playable(command)
-		if f.language != "console" || !ok || len(shown) == 0 {
+		command, shown := f.Typed()
+		args, ok := manual.Playable(command)
+		if f.Language != "console" || !ok || len(shown) == 0 {
 			continue
 		}
 		executed++
@@ -140,21 +142,21 @@ func runPage(t *testing.T, page string) (executed int) {
 			_, ok = unlike(shown, other)
 		}
 		if !ok {
-			t.Errorf("%s:%d: %s\nnot printed: %s\nprinted: %.3000s", filepath.Base(page), f.first+1, command, missing, strings.Join(printed, "\n"))
-			news[i] = append(slices.Clone(f.text[:len(f.text)-len(shown)]), printed...)
+			t.Errorf("%s:%d: %s\nnot printed: %s\nprinted: %.3000s", filepath.Base(page), f.First+1, command, missing, strings.Join(printed, "\n"))
+			news[i] = append(slices.Clone(f.Text[:len(f.Text)-len(shown)]), printed...)
 		}
 	}
-	if *updateDocs {
+	if manual.Updating() {
 		rewrite(t, page, lines, all, news)
 	}
 	return executed
 }
 
 // rewrite puts what was printed in the place of blocks that show all of it.
-func rewrite(t *testing.T, page string, lines []string, all []fence, news map[int][]string) {
+func rewrite(t *testing.T, page string, lines []string, all []manual.Fence, news map[int][]string) {
 	for i, f := range slices.Backward(all) {
-		if text, ok := news[i]; ok && !slices.ContainsFunc(f.text, func(l string) bool { return strings.HasSuffix(l, "...") }) {
-			lines = slices.Concat(lines[:f.first], text, lines[f.last:])
+		if text, ok := news[i]; ok && !slices.ContainsFunc(f.Text, func(l string) bool { return strings.HasSuffix(l, "...") }) {
+			lines = slices.Concat(lines[:f.First], text, lines[f.Last:])
 		}
 	}
 	if err := os.WriteFile(page, []byte(strings.Join(lines, "\n")), 0o644); err != nil {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 )
 
 // goFileName matches the file name that introduces a block of Go code.
@@ -18,19 +20,19 @@ var goFileName = regexp.MustCompile("`(\\w+\\.go)`")
 // TestTutorial follows docs/tutorial.md in an empty directory: it writes the files that the
 // page shows, runs its commands in order, and compares their output.
 func TestTutorial(t *testing.T) {
-	root, err := filepath.Abs("..")
+	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
 	var passed []bool
-	for _, f := range fences(strings.Split(read(t, "../docs/tutorial.md"), "\n")) {
-		text := strings.Join(f.text, "\n") + "\n"
-		switch f.language {
+	for _, f := range manual.Fences(strings.Split(read(t, "../../docs/tutorial.md"), "\n")) {
+		text := strings.Join(f.Text, "\n") + "\n"
+		switch f.Language {
 		case "go":
-			name := goFileName.FindStringSubmatch(f.intro)
+			name := goFileName.FindStringSubmatch(f.Intro)
 			if name == nil {
-				t.Fatalf("line %d: the text before the code names no file", f.first)
+				t.Fatalf("line %d: the text before the code names no file", f.First)
 			}
 			put(t, filepath.Join(dir, name[1]), text)
 		case "sh":
@@ -38,7 +40,7 @@ func TestTutorial(t *testing.T) {
 			script := strings.ReplaceAll(text, "/path/to/holdfast", `"$HOLDFAST_CLONE"`) + "echo; pwd"
 			out, ok := runShell(t, dir, script, "HOLDFAST_CLONE="+root)
 			if !ok {
-				t.Fatalf("line %d: %s%s", f.first, text, out)
+				t.Fatalf("line %d: %s%s", f.First, text, out)
 			}
 			lines := strings.Split(strings.TrimSpace(out), "\n")
 			dir = lines[len(lines)-1]
@@ -58,10 +60,10 @@ func TestTutorial(t *testing.T) {
 // TestExampleOutputIsAsShown runs the commands of docs/how-to/go-test.md in examples/orders.
 func TestExampleOutputIsAsShown(t *testing.T) {
 	commands := 0
-	for _, f := range fences(strings.Split(read(t, "../docs/how-to/go-test.md"), "\n")) {
-		if f.language == "console" {
+	for _, f := range manual.Fences(strings.Split(read(t, "../../docs/how-to/go-test.md"), "\n")) {
+		if f.Language == "console" {
 			commands++
-			checkConsole(t, "../examples/orders", f)
+			checkConsole(t, "../../examples/orders", f)
 		}
 	}
 	if commands != 2 {
@@ -71,12 +73,12 @@ func TestExampleOutputIsAsShown(t *testing.T) {
 
 // checkConsole runs the command of a console block and compares its output with the block.
 // It reports whether the command succeeded.
-func checkConsole(t *testing.T, dir string, f fence, env ...string) bool {
+func checkConsole(t *testing.T, dir string, f manual.Fence, env ...string) bool {
 	t.Helper()
-	command, shown := f.typed()
+	command, shown := f.Typed()
 	out, ok := runShell(t, dir, command, env...)
 	if missing, same := unlike(shown, strings.Split(strings.TrimRight(out, "\n"), "\n")); !same {
-		t.Errorf("line %d: %s\nnot printed: %s\nprinted:\n%s", f.first+1, command, missing, out)
+		t.Errorf("line %d: %s\nnot printed: %s\nprinted:\n%s", f.First+1, command, missing, out)
 	}
 	return ok
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -28,14 +29,14 @@ func TestReadmeGate(t *testing.T) {
 	if !strings.Contains(section, plainDelete) {
 		t.Fatalf("the README does not describe the bug %s", plainDelete)
 	}
-	env := webServiceEnv(t, "../packages/python/src")
+	env := webServiceEnv(t, "../../packages/python/src")
 	if out, ok := runShell(t, dir, "holdfast new-adapter python orders", env...); !ok {
 		t.Fatal(out)
 	}
-	blocks := fences(strings.Split(section, "\n"))
-	gate := blocks[slices.IndexFunc(blocks, func(f fence) bool { return f.language == "console" })]
-	gate.text[0] += " --quiet" // progress depends on the machine
-	command, _ := gate.typed()
+	blocks := manual.Fences(strings.Split(section, "\n"))
+	gate := blocks[slices.IndexFunc(blocks, func(f manual.Fence) bool { return f.Language == "console" })]
+	gate.Text[0] += " --quiet" // progress depends on the machine
+	command, _ := gate.Typed()
 	if out, ok := runShell(t, dir, command, env...); !ok {
 		t.Errorf("the starter does not pass:\n%s", out)
 	}
@@ -49,7 +50,7 @@ func TestReadmeGate(t *testing.T) {
 // readmeSection returns the text below a heading of the README.
 func readmeSection(t *testing.T, title string) string {
 	t.Helper()
-	_, rest, ok := strings.Cut(read(t, "../README.md"), "\n## "+title+"\n")
+	_, rest, ok := strings.Cut(read(t, "../../README.md"), "\n## "+title+"\n")
 	if !ok {
 		t.Fatalf("the README has no section %q", title)
 	}
@@ -63,7 +64,7 @@ func TestWebServiceTutorial(t *testing.T) {
 	if needs.Long() {
 		want = append(want, false, true) // each fix takes a search with faults
 	}
-	followWebServicePage(t, read(t, "../docs/tutorial-web-service.md"), want)
+	followWebServicePage(t, read(t, "../../docs/tutorial-web-service.md"), want)
 }
 
 // followWebServicePage writes and edits the files that a page shows, in an empty directory. It runs one
@@ -71,21 +72,21 @@ func TestWebServiceTutorial(t *testing.T) {
 func followWebServicePage(t *testing.T, page string, want []bool) {
 	env, dir := webServiceEnv(t), t.TempDir()
 	var passed []bool
-	for _, f := range fences(strings.Split(page, "\n")) {
-		switch f.language {
+	for _, f := range manual.Fences(strings.Split(page, "\n")) {
+		switch f.Language {
 		case "python", "sql", "yaml", "diff":
-			name := serviceFileName.FindStringSubmatch(f.intro)
+			name := serviceFileName.FindStringSubmatch(f.Intro)
 			if name == nil {
-				t.Fatalf("line %d: the text before the code names no file", f.first)
+				t.Fatalf("line %d: the text before the code names no file", f.First)
 			}
-			path, text := filepath.Join(dir, name[1]), strings.Join(f.text, "\n")+"\n"
-			if f.language == "diff" {
+			path, text := filepath.Join(dir, name[1]), strings.Join(f.Text, "\n")+"\n"
+			if f.Language == "diff" {
 				text = applyDiff(t, read(t, path), f)
 			}
 			put(t, path, text)
 		case "console":
-			if strings.HasPrefix(f.text[0], "$ holdfast test") && len(passed) < len(want) {
-				f.text[0] = strings.Replace(f.text[0], " test", " test --quiet", 1) // progress depends on the machine
+			if strings.HasPrefix(f.Text[0], "$ holdfast test") && len(passed) < len(want) {
+				f.Text[0] = strings.Replace(f.Text[0], " test", " test --quiet", 1) // progress depends on the machine
 				passed = append(passed, checkConsole(t, dir, f, env...))
 			}
 		}
@@ -100,7 +101,7 @@ func followWebServicePage(t *testing.T, page string, want []bool) {
 func webServiceEnv(t *testing.T, packages ...string) []string {
 	t.Helper()
 	env := needApplications(t)
-	lib, err := filepath.Abs("../internal/app/testdata/services/lib")
+	lib, err := filepath.Abs("../../internal/app/testdata/services/lib")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,10 +123,10 @@ func webServiceEnv(t *testing.T, packages ...string) []string {
 }
 
 // applyDiff returns text with the one hunk of a diff block applied.
-func applyDiff(t *testing.T, text string, diff fence) string {
+func applyDiff(t *testing.T, text string, diff manual.Fence) string {
 	t.Helper()
 	var before, after string
-	for _, line := range diff.text {
+	for _, line := range diff.Text {
 		if line[0] != '+' {
 			before += line[1:] + "\n"
 		}
@@ -134,7 +135,7 @@ func applyDiff(t *testing.T, text string, diff fence) string {
 		}
 	}
 	if strings.Count(text, before) != 1 {
-		t.Fatalf("line %d: the diff does not apply to:\n%s", diff.first, text)
+		t.Fatalf("line %d: the diff does not apply to:\n%s", diff.First, text)
 	}
 	return strings.Replace(text, before, after, 1)
 }

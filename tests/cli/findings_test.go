@@ -19,7 +19,7 @@ func TestStoredFinding(t *testing.T) {
 	const password, stored = "s3cr3t-of-the-job", "runs/test/job.py/race"
 	bare, dir := needApplications(t), t.TempDir()
 	put(t, filepath.Join(dir, "job.py"), "import sys\nassert sys.argv[1:] == [\"it's\", '', '--password', '"+password+"']\nprint(sys.argv)\n"+
-		read(t, "../examples/daily-report/broken.py"))
+		read(t, "../../examples/daily-report/broken.py"))
 	load := func() *finding.Stored {
 		for _, file := range []string{stored + ".json", stored + ".html"} {
 			if strings.Contains(read(t, filepath.Join(dir, file)), password) {

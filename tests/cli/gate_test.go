@@ -32,15 +32,6 @@ func chdirToSuite(t *testing.T, suite string) {
 // times matches all that may differ between two gates of one suite.
 var times = regexp.MustCompile(`"wall_seconds": [0-9.e-]+|time="[0-9.]+"|[0-9.]+m?s wall`)
 
-func read(t *testing.T, path string) string {
-	t.Helper()
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
-}
-
 func TestAPassOfExpectationsNamesTheGateThatJudges(t *testing.T) {
 	const command = "holdfast gate --suite auto --lock watchdog"
 	passing := oneRun(t, "watchdog", "calm")

@@ -12,7 +12,7 @@ import (
 
 // A sweep accepts a scenario file, like every other command.
 func TestSweepOfAFile(t *testing.T) {
-	text, err := os.ReadFile("../scenarios/kleppmann-gc-pause.yaml")
+	text, err := os.ReadFile("../../scenarios/kleppmann-gc-pause.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -86,7 +86,9 @@ func TestStoredRunsAreReadStrictly(t *testing.T) {
 		{"check", store.HistoryFile, `"topology":"single"`, `"topology":"x"`, `unknown topology "x"`},
 		{"check", store.HistoryFile, `"clients":5`, `"clients":-3`, "-3 clients: must be between 0 and"},
 	} {
-		_, _, stored := results(t)
+		root := t.TempDir()
+		invoke(t, "run", "calm", "--lock", "basic", "--out", root, "--quiet").want(t, 0)
+		stored := filepath.Join(root, "calm", "basic", "sim-1")
 		invoke(t, c.verb, stored).want(t, 0)
 		replaced(t, filepath.Join(stored, c.file), c.old, c.text)
 		invoke(t, c.verb, stored).want(t, reports.ExitError, c.say)

@@ -17,7 +17,7 @@ func TestTheCommittedPageIsThatOfTheRuns(t *testing.T) {
 	if r.out != "" {
 		t.Errorf("on stdout %.200q", r.out)
 	}
-	want, got := strings.Split(read(t, "../docs/findings/redlock.md"), "\n"), strings.Split(read(t, file), "\n")
+	want, got := strings.Split(read(t, "../../docs/findings/redlock.md"), "\n"), strings.Split(read(t, file), "\n")
 	for i, line := range got {
 		if i >= len(want) || line != want[i] {
 			t.Fatalf("docs/findings/redlock.md is not what holdfast study redlock writes; line %d is\n%s\nand the runs give\n%s", i+1, want[min(i, len(want)-1)], line)

@@ -57,7 +57,7 @@ func templates(t *testing.T, dir, actionArgs string) map[string]template {
 			Script    []string
 		}
 	}
-	for name, into := range map[string]any{"../action.yml": &action, "gitlab/holdfast.gitlab-ci.yml": &pipeline} {
+	for name, into := range map[string]any{"../../action.yml": &action, "gitlab/holdfast.gitlab-ci.yml": &pipeline} {
 		if err := yaml.Unmarshal([]byte(read(t, filepath.Join(deployed, name))), into); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -110,11 +110,11 @@ func withStoredGate(t *testing.T, result string) []string {
 // example: with a bug, without it, and as a workflow that gives the Action no arguments.
 // Each lock and each script has a real search. The other pairs publish a stored result.
 func TestTemplates(t *testing.T) {
-	documented := regexp.MustCompile(`(?m)^ +args: (.*)$`).FindStringSubmatch(read(t, "../docs/how-to/ci.md"))
+	documented := regexp.MustCompile(`(?m)^ +args: (.*)$`).FindStringSubmatch(read(t, "../../docs/how-to/ci.md"))
 	if documented == nil {
 		t.Fatal("docs/how-to/ci.md gives the Action no arguments")
 	}
-	root, err := filepath.Abs("..")
+	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -188,7 +188,7 @@ func TestTemplates(t *testing.T) {
 // TestActionWithoutGo runs the Action's script in a project that is not a Go module.
 func TestActionWithoutGo(t *testing.T) {
 	needs.Programs(t, "cc", "bash")
-	root, err := filepath.Abs("..")
+	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -212,3 +212,5 @@ func TestActionWithoutGo(t *testing.T) {
 		}
 	}
 }
+
+const deployed = "../../deploy"

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-const applications = "../internal/app/testdata/programs"
+const applications = "../../internal/app/testdata/programs"
 
 // needApplications returns the environment in which the programs find their libraries.
 func needApplications(t *testing.T) []string {

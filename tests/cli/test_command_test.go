@@ -26,7 +26,7 @@ import (
 // exampleCommand returns the command that examples/README.md gives for an example.
 func exampleCommand(t *testing.T, name string) string {
 	t.Helper()
-	m := regexp.MustCompile("(?s)\n## " + name + "\n.*?```sh\n(.*?)\n```").FindStringSubmatch(read(t, "../examples/README.md"))
+	m := regexp.MustCompile("(?s)\n## " + name + "\n.*?```sh\n(.*?)\n```").FindStringSubmatch(read(t, "../../examples/README.md"))
 	if m == nil {
 		t.Fatalf("examples/README.md has no command for %s", name)
 	}
@@ -94,7 +94,7 @@ func inShell(t *testing.T, dir string, env []string, command string) result {
 func TestExampleApplications(t *testing.T) {
 	env := needApplications(t)
 	needs.Programs(t, "curl")
-	env = append(env, "BANK_URL="+storetest.PythonService(t, "../examples/payment", "bank.py"))
+	env = append(env, "BANK_URL="+storetest.PythonService(t, "../../examples/payment", "bank.py"))
 	for name, want := range map[string][]string{
 		"coupons":      {titleOf(t, "write-without-lock"), "at broken.py:18", "receives POST /coupons/SPRING"},
 		"daily-report": {`"sent the report of 2026-01-01"`, "broken.py:13"},
@@ -103,7 +103,7 @@ func TestExampleApplications(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir, command := "../examples/"+name, exampleCommand(t, name)
+			dir, command := "../../examples/"+name, exampleCommand(t, name)
 			env := env
 			if name == "coupons" {
 				env = append(slices.Clip(env), "PYTHONPATH=../../internal/app/testdata/services/lib")
@@ -130,7 +130,7 @@ func TestExampleOfSeveralPrograms(t *testing.T) {
 	t.Parallel()
 	env := append(needApplications(t), "PYTHONPATH=../../internal/app/testdata/services/lib")
 	needs.Programs(t, "curl")
-	dir, command := "../examples/receipts", exampleCommand(t, "receipts")
+	dir, command := "../../examples/receipts", exampleCommand(t, "receipts")
 	r := inShell(t, dir, env, command+" --first")
 	r.want(t, reports.ExitViolation, titleOf(t, "stale-read"), "at broken.py:15", "clock.1", "clock.py:12", "web.py:14")
 	if needs.Long() {
@@ -163,7 +163,7 @@ func TestApplicationsInNodeAndJava(t *testing.T) {
 	t.Parallel()
 	env := needApplications(t)
 	needs.Programs(t, "node", "javac")
-	adapters, _ := filepath.Abs("../adapters")
+	adapters, _ := filepath.Abs("../../adapters")
 	classes, jars := t.TempDir(), adapters+"/java/target/dependency/*"
 	if out, err := exec.Command("javac", "-proc:none", "-d", classes, "-cp", jars, applications+"/Ignored.java").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -231,13 +231,13 @@ func TestStaticProgramsInAnApplication(t *testing.T) {
 	real := storetest.Redis(t)
 	inspect := binary(t) + " inspect"
 	testIn(t, t.TempDir(), append(env, "REAL="+real), "--check", "true", "--", "sh", "-c", inspect+` lock --redis "$REAL"`).want(t, reports.ExitUnknown, "which was refused")
-	testIn(t, "../examples/daily-report", env, "--setup", inspect+` lock --redis "$REDIS_URL"`, "--once", "sent", "--", "python3", "broken.py").want(t, reports.ExitViolation)
+	testIn(t, "../../examples/daily-report", env, "--setup", inspect+` lock --redis "$REDIS_URL"`, "--once", "sent", "--", "python3", "broken.py").want(t, reports.ExitViolation)
 }
 
 func TestApplicationFromAFileWithABaseline(t *testing.T) {
 	t.Parallel()
 	env, dir := needApplications(t), t.TempDir()
-	put(t, filepath.Join(dir, "job.py"), read(t, "../examples/daily-report/broken.py"))
+	put(t, filepath.Join(dir, "job.py"), read(t, "../../examples/daily-report/broken.py"))
 	put(t, filepath.Join(dir, "holdfast.yaml"), "baseline: known.json\ntest:\n  command: python3 job.py\n  workers: 2\n  once: sent the report.*\n")
 	programIn(t, dir, env, "test").want(t, exitUsage, "--update-baseline")
 	put(t, filepath.Join(dir, "known.json"), `{"schema": "holdfast/baseline/v1", "findings": []}`)

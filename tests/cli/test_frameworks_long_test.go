@@ -17,10 +17,10 @@ import (
 func TestFrameworksMigrate(t *testing.T) {
 	needs.Programs(t, "node", "npm", "java", "mvn")
 	env := needPostgres(t)
-	dir, _ := filepath.Abs("../internal/app/testdata/frameworks")
+	dir, _ := filepath.Abs("../../internal/app/testdata/frameworks")
 	pgx := filepath.Join(t.TempDir(), "draw")
 	for _, command := range [][]string{
-		{"../scripts/install-adapters.sh", "frameworks"},
+		{"../../scripts/install-adapters.sh", "frameworks"},
 		{"go", "build", "-o", pgx, dir + "/pgx"},
 	} {
 		cmd := exec.Command(command[0], command[1:]...)

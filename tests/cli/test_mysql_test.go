@@ -20,7 +20,7 @@ const createMySQLCounter = `mysql -e "CREATE TABLE counter (n int); INSERT INTO 
 func needMySQL(t *testing.T, server string) []string {
 	needs.Programs(t, "mysql", "node", "java")
 	env := needApplications(t)
-	clients, _ := filepath.Abs("../internal/app/testdata/clients")
+	clients, _ := filepath.Abs("../../internal/app/testdata/clients")
 	dir, _, _ := strings.Cut(storetest.MySQLPath(t, server), ":")
 	path := slices.IndexFunc(env, func(entry string) bool { return strings.HasPrefix(entry, "PATH=") })
 	env[path] = strings.Replace(env[path], "=", "="+dir+":", 1)
@@ -47,7 +47,7 @@ func TestMySQLClients(t *testing.T) {
 				// The variables would make the migration run again.
 				command := slices.Concat([]string{"--", "env"}, env, client.command)
 				args = slices.Concat(args, flags, command)
-				return testIn(t, "../internal/app/testdata/clients", needMySQL(t, server), args...)
+				return testIn(t, "../../internal/app/testdata/clients", needMySQL(t, server), args...)
 			}
 			t.Run(server+"/"+client.name+"/broken", func(t *testing.T) {
 				if server == "MySQL" && client.name != "mysql2" {

@@ -21,12 +21,12 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-const outboundPrograms = "../internal/app/testdata/outbound"
+const outboundPrograms = "../../internal/app/testdata/outbound"
 
 // testOutbound runs holdfast test with two workers, and with the libraries of the client tests.
 func testOutbound(t *testing.T, env []string, args ...string) result {
 	t.Helper()
-	lib, _ := filepath.Abs("../internal/app/testdata/clients/lib")
+	lib, _ := filepath.Abs("../../internal/app/testdata/clients/lib")
 	_, err := os.Stat(lib)
 	needs.Met(t, err)
 	env = slices.Concat(needApplications(t), []string{"PYTHONPATH=" + lib}, env)

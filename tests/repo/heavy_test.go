@@ -34,7 +34,7 @@ func quickTests(t *testing.T) map[string][]string {
 // TestFewQuickTestsAreHeavy limits the untagged test binaries that link package harness, and with it
 // every built-in lock and every real server. Linking one takes ten times as long as linking a small one.
 func TestFewQuickTestsAreHeavy(t *testing.T) {
-	allowed := []string{"campaign", "cli", "harness", "tests/verdicts"}
+	allowed := []string{"campaign", "cli", "harness", "tests/cli", "tests/verdicts"}
 	for pkg, dependencies := range quickTests(t) {
 		if slices.Contains(dependencies, module+"/harness") && !slices.Contains(allowed, pkg) {
 			t.Errorf("the quick tests of %s link package harness: import campaign/runs and impl/own instead, "+

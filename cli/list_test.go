@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/impl/catalogue"
+	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+func TestListIsComplete(t *testing.T) {
+	r := invoke(t, "list", "--json")
+	r.want(t, reports.ExitExpected)
+	var inv inventory
+	if err := json.Unmarshal([]byte(r.out), &inv); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := len(inv.Scenarios), len(scenarios.Names()); got != want {
+		t.Errorf("%d scenarios, want %d", got, want)
+	}
+	if got, want := len(inv.Locks), len(catalogue.Everything()); got != want {
+		t.Errorf("%d locks, want %d", got, want)
+	}
+	if got, want := len(inv.Faults), len(nemesis.Kinds()); got != want {
+		t.Errorf("%d faults, want %d", got, want)
+	}
+	if got, want := len(inv.Checks), len(checker.All())+1; got != want {
+		t.Errorf("%d checks, want %d", got, want)
+	}
+	for i, name := range worldNames() {
+		if i >= len(inv.Worlds) || inv.Worlds[i].Name != name || inv.Worlds[i].Available != (inv.Worlds[i].Reason == "") {
+			t.Errorf("world %s is not listed, or lacks the reason why it is unavailable: %+v", name, inv.Worlds)
+		}
+	}
+	if !inv.Worlds[0].Available {
+		t.Errorf("there is no simulator: %s", inv.Worlds[0].Reason)
+	}
+	text := invoke(t, "list")
+	for _, s := range inv.Scenarios {
+		text.want(t, reports.ExitExpected, s.Name, s.About)
+	}
+	invoke(t, "list", "locks").want(t, reports.ExitExpected, "redlock", "holdfast list mutants").lacks(t, "mutant of")
+	invoke(t, "list", "mutants").want(t, reports.ExitExpected, "mutant of").lacks(t, "\n  basic ")
+	invoke(t, "list", "locks", "--format", "json").want(t, reports.ExitExpected, `"mutant": true`, `"mutant": false`)
+}

@@ -1,0 +1,16 @@
+//go:build integration
+
+package cli
+
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/reports"
+)
+
+func TestExploreStopsIfTheLockCannotRun(t *testing.T) {
+	r := programIn(t, t.TempDir(), []string{"PATH=" + t.TempDir()}, "explore", "etcd").want(t, reports.ExitUnknown, "etcd-server")
+	for _, claim := range []string{"correctly rejected", "hangs", "classes"} {
+		r.lacks(t, claim)
+	}
+}
