@@ -6,7 +6,6 @@ import "time"
 const (
 	exitUsage = 64
 
-	testVerb  = "test"
 	childVerb = "campaign-child"
 
 	onGitHub         = "GITHUB_ACTIONS"

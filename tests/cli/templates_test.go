@@ -57,7 +57,7 @@ func templates(t *testing.T, dir, actionArgs string) map[string]template {
 			Script    []string
 		}
 	}
-	for name, into := range map[string]any{"../../action.yml": &action, "gitlab/holdfast.gitlab-ci.yml": &pipeline} {
+	for name, into := range map[string]any{"../action.yml": &action, "gitlab/holdfast.gitlab-ci.yml": &pipeline} {
 		if err := yaml.Unmarshal([]byte(read(t, filepath.Join(deployed, name))), into); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
