@@ -23,7 +23,7 @@ func TestCheckAgreesWithRun(t *testing.T) {
 		{"slow-work semaphore --auto", reports.ExitViolation},
 		{"calm getset-scheme", reports.ExitExpected},
 		{"calm no-ttl --topology replicated --ttl 2s", reports.ExitViolation},
-		{"calm postgres", reports.ExitUnknown},
+		{"failover-before-replication redlock", reports.ExitUnknown},
 		{"node-refuses unruly-panics", reports.ExitViolation},
 		{"node-refuses unruly-panics-in-background", reports.ExitViolation},
 		{"calm long-key", reports.ExitExpected},
