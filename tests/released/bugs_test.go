@@ -212,6 +212,7 @@ var bugs = []bug{
 		name: "shedlock", software: "ShedLock 7.10.1", report: github + "lukas-krecan/ShedLock/pull/2584",
 		what:     "The default release is a plain `DEL`. Resent after a lost reply, it deletes the next holder's key",
 		scenario: "findings/delete-sent-twice.yaml", lock: "java/shedlock.yaml", violation: "exclusion: broken",
+		onRealServer: true,
 	},
 	{
 		name: "limiters-capacity", software: "redis-rate-limiters 0.3.0",
