@@ -99,14 +99,7 @@ func (f *flattener) copy(t types.Type) types.Type {
 		}
 		return types.NewStruct(fields, tags)
 	case *types.Interface:
-		if !t.IsMethodSet() {
-			return t // a constraint with a type set
-		}
-		var methods []*types.Func
-		for m := range t.Methods() {
-			methods = append(methods, types.NewFunc(token.NoPos, f.owner(m), m.Name(), f.signature(m.Signature(), nil, nil)))
-		}
-		return types.NewInterfaceType(methods, nil).Complete()
+		return f.methodSet(t, nil)
 	case *types.TypeParam:
 		if p, ok := f.params[t]; ok {
 			return p
@@ -120,6 +113,19 @@ func (f *flattener) copy(t types.Type) types.Type {
 	default:
 		return t
 	}
+}
+
+// methodSet copies an interface. To report a removed method, apidiff needs the defined type as its receiver.
+func (f *flattener) methodSet(t *types.Interface, receiver *types.Var) types.Type {
+	if !t.IsMethodSet() {
+		return t // a constraint with a type set
+	}
+	var methods []*types.Func
+	for m := range t.Methods() {
+		signature := f.signature(m.Signature(), receiver, nil)
+		methods = append(methods, types.NewFunc(token.NoPos, f.owner(m), m.Name(), signature))
+	}
+	return types.NewInterfaceType(methods, nil).Complete()
 }
 
 // owner returns the package for the copy of a field or method.
@@ -141,7 +147,11 @@ func (f *flattener) definition(t *types.Named) *types.Named {
 	n := types.NewNamed(types.NewTypeName(token.NoPos, f.pkg, name, nil), nil, nil)
 	f.named[name] = n
 	n.SetTypeParams(f.typeParams(t.TypeParams()))
-	n.SetUnderlying(f.copy(t.Underlying()))
+	if methods, isInterface := t.Underlying().(*types.Interface); isInterface {
+		n.SetUnderlying(f.methodSet(methods, types.NewParam(token.NoPos, f.pkg, "", n)))
+	} else {
+		n.SetUnderlying(f.copy(t.Underlying()))
+	}
 	for m := range t.Methods() {
 		sig := m.Signature()
 		params := f.typeParams(sig.RecvTypeParams())

@@ -57,6 +57,8 @@ func TestIncompatible(t *testing.T) {
 		{"name removed", nil, edit("const Max = 3", ""), "./a.Max: removed"},
 		{"constant changed", nil, edit("= 3", "= 4"), "./a.Max: value changed"},
 		{"generic method removed", nil, edit("Get", "get"), "Get: removed"},
+		{"interface loses a method", edit("const", "type I interface{ A(); B() }\nconst"),
+			edit("const", "type I interface{ A() }\nconst"), "I.B: removed"},
 		{"package removed", nil, files{"b/b.go": ""}, "package example.com/m/b: removed"},
 		{"moved type loses a field", nil, move("Seed int;", ""), "./a.Run.Seed: removed"},
 		{"moved type loses a method", nil, move("Stop", "stop"), "Stop: removed"},
