@@ -1,7 +1,9 @@
 package harness
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/cluster/programs"
 	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/internal/leases"
+	"github.com/holdfast-io/holdfast/internal/servers/member"
 	"github.com/holdfast-io/holdfast/internal/servers/simbackend"
 	"github.com/holdfast-io/holdfast/internal/servers/simservers"
 )
@@ -51,4 +54,8 @@ func (k zooKeeper) Member(i int, all []simbackend.Addresses) (args []string, fil
 		"-Dorg.slf4j.simpleLogger.logFile=" + simservers.LogFile,
 	}
 	return append(args, command.Args...), files, err
+}
+
+func (zooKeeper) Ready(dial func(context.Context) (net.Conn, error)) error {
+	return member.Ready(cluster.ZooKeeper, dial)
 }

@@ -3,8 +3,11 @@
 package member
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"net"
 	"regexp"
 	"strconv"
 
@@ -45,6 +48,19 @@ func Ask(t cluster.Topology, conn io.ReadWriter) (Status, error) {
 		return askZooKeeper(conn)
 	}
 	return Status{}, fmt.Errorf("the topology %s has no members: %w", t, cluster.ErrUnsupported)
+}
+
+// Ready returns nil if the server at the other end of a new connection has a leader.
+func Ready(t cluster.Topology, dial func(context.Context) (net.Conn, error)) error {
+	conn, err := dial(context.Background())
+	if err != nil {
+		return err
+	}
+	status, err := Ask(t, conn)
+	if err == nil && !status.HasLeader {
+		err = errors.New("the server has no leader")
+	}
+	return errors.Join(err, conn.Close())
 }
 
 // maxAnswer bounds what is read from a server.

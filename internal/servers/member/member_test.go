@@ -1,8 +1,10 @@
 package member
 
 import (
+	"context"
 	"errors"
 	"io"
+	"net"
 	"strings"
 	"testing"
 
@@ -81,4 +83,22 @@ func FuzzAsk(f *testing.F) {
 			}
 		}
 	})
+}
+
+type connection struct {
+	net.Conn
+	server io.ReadWriter
+}
+
+func (c connection) Read(p []byte) (int, error)  { return c.server.Read(p) }
+func (c connection) Write(p []byte) (int, error) { return c.server.Write(p) }
+func (connection) Close() error                  { return nil }
+
+func TestReady(t *testing.T) {
+	for leader, want := range map[byte]bool{8: true, 0: false} {
+		dial := func(context.Context) (net.Conn, error) { return connection{server: answering(etcdAnswer(leader))}, nil }
+		if err := Ready(cluster.Etcd, dial); (err == nil) != want {
+			t.Errorf("with the leader %d: %v", leader, err)
+		}
+	}
 }
