@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/pipeline/bounds"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/risk"
+	"github.com/holdfast-io/holdfast/risk/model"
 	"github.com/holdfast-io/holdfast/risk/pauses"
 	"github.com/holdfast-io/holdfast/store"
 )
@@ -70,13 +71,14 @@ func TestRiskOnAStore(t *testing.T) {
 	// A paused holder of etcd is notified as it resumes, and so does harm only if it was about to write.
 	for name, doesPauseHarm := range map[string]bool{"etcd": false, "postgres": true} {
 		findLock(t, name)
-		causes := risk.Causes{
+		causes := model.Causes{
 			Pauses:   pauses.Log{Observed: 720 * time.Hour, Lengths: []time.Duration{time.Second, time.Minute}},
-			Restarts: risk.Rate{Yearly: 10, Size: time.Second}, Failovers: risk.Rate{Yearly: 10, Size: time.Second},
+			Restarts: model.Rate{Yearly: 10, Size: time.Second}, Failovers: model.Rate{Yearly: 10, Size: time.Second},
 		}
-		use := risk.Use{Every: 4 * time.Second, Hold: 3 * time.Second, Clients: 2}
+		use := model.Use{Every: 4 * time.Second, Hold: 3 * time.Second, Clients: 2}
 		study := risk.Study{Kit: campaign.Kit(), Seed: 1, Holds: 3}
-		answers, err := study.Ask(t.Context(), risk.Question{Lock: name, TTL: 10 * time.Second, Use: use, Causes: causes})
+		question := model.Question{Lock: name, TTL: 10 * time.Second, Use: use, Causes: causes}
+		answers, err := study.Ask(t.Context(), question)
 		if err != nil {
 			t.Fatal(err)
 		}

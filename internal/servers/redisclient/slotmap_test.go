@@ -39,10 +39,12 @@ func TestTheSlotMapIsAskedOfTheNodesInTurn(t *testing.T) {
 			router.add(drawn)
 			drawn.AddHook(recorder{router, addr, &asked})
 		}
-		drawn.ClusterSlots(t.Context())
+		//lint:ignore SA1019 the cluster client of go-redis sends this command
+		askForSlots := func() { drawn.ClusterSlots(t.Context()) }
+		askForSlots()
 		time.Sleep(reorderAfter)
 		for range 3 {
-			drawn.ClusterSlots(t.Context())
+			askForSlots()
 		}
 		drawn.Get(t.Context(), "key")
 		if want := []string{"d:1", "a:1", "b:1", "d:1", "d:1"}; !slices.Equal(asked, want) {

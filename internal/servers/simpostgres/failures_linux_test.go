@@ -17,6 +17,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/harness"
+	"github.com/holdfast-io/holdfast/harness/play"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
@@ -124,7 +125,7 @@ func runUntil(t *testing.T, ending string) {
 		interrupt()
 	}()
 	r := harness.Run(ctx, configOf(t, spin))
-	if left := servers(os.TempDir()); !errors.Is(r.Err, harness.ErrInterrupted) || len(left) > 0 {
+	if left := servers(os.TempDir()); !errors.Is(r.Err, play.ErrInterrupted) || len(left) > 0 {
 		t.Errorf("the run has ended with %v, and has left the processes %v", r.Err, left)
 	}
 }
