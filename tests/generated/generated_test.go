@@ -30,6 +30,9 @@ var (
 	fullFlag     = flag.String("full", "missed", "who gets a full search: none, missed (a bug has passed) or all")
 	shrinkFlag   = flag.Bool("shrink", false, "TestRates: shrink each program with a wrong verdict")
 	nameLockFlag = flag.Bool("name-lock", false, "name each program's lock with --lock-key")
+	composedFlag = flag.Bool("composed", true, "TestRates: draw locks from parts, and time zones")
+	reservedFlag = flag.Bool("reserved", false, "allow reserved locks; TestRates gives them to a third of its programs")
+	logsFlag     = flag.Bool("logs", true, "TestSerialRates: each program prints a log")
 	planFlag     = flag.String("plan", "", `TestShow: run only this plan; "witness" is the plan of the model`)
 )
 
@@ -135,6 +138,13 @@ func (t tester) selection(draw func(seed uint64) iter.Seq[program.Spec]) iter.Se
 	}
 }
 
+func ratedPrograms(seed uint64) iter.Seq[program.Spec] {
+	if *composedFlag || *reservedFlag {
+		return generator.ComposedPrograms(seed, *reservedFlag)
+	}
+	return generator.Programs(seed)
+}
+
 // TestRates prints each wrong verdict, and then the rates.
 func TestRates(test *testing.T) {
 	t := newTester(test)
@@ -153,7 +163,7 @@ func TestRates(test *testing.T) {
 		return quick.Grade(s).Verdict
 	})
 	var afterQuick, afterFull generator.Results
-	for r := range sample(quick.Grade, t.selection(generator.Programs), *programsFlag) {
+	for r := range sample(quick.Grade, t.selection(ratedPrograms), *programsFlag) {
 		printIfWrong("quick", quick, r)
 		afterQuick = append(afterQuick, r)
 		afterFull = append(afterFull, full.Grade(r.Spec))

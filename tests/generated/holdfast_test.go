@@ -81,7 +81,10 @@ func newTester(t *testing.T) tester {
 }
 
 func (t tester) test(s program.Spec, m mode) *judge.Report {
-	if s.Form == program.Function && !s.NeedsDatabase() {
+	if s.IsReserved() && !*reservedFlag {
+		t.Fatalf("%s: this lock is reserved for measurements with -reserved", s)
+	}
+	if s.Form == program.Function && !s.NeedsDatabase() && s.Log == program.None {
 		return t.testFunctions(s, m)
 	}
 	return t.testCommands(s, m)
@@ -95,12 +98,12 @@ func runTime(s program.Spec) time.Duration {
 	return 0
 }
 
-// lockKeys returns the option --lock-key. The second pattern matches a key with its worker's number.
+// lockKeys returns the option --lock-key.
 func lockKeys(s program.Spec) []string {
 	if !*nameLockFlag || s.LocksInDatabase() {
 		return nil
 	}
-	return []string{s.Name, s.Name + ":?"}
+	return s.LockKeys()
 }
 
 // testFunctions runs the search of holdfast.Check, which itself would fail the calling test.

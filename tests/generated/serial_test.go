@@ -99,7 +99,11 @@ func TestFixedSerialPrograms(test *testing.T) {
 func TestSerialRates(test *testing.T) {
 	t := newTester(test)
 	began := usage.CPU()
-	counts := t.countSerialVerdicts(t.selection(generator.SerialPrograms), *programsFlag)
+	draw := generator.SerialPrograms
+	if *logsFlag {
+		draw = generator.LoggingPrograms
+	}
+	counts := t.countSerialVerdicts(t.selection(draw), *programsFlag)
 	for _, class := range []string{repeated, halved, misused, correct} {
 		a := counts[class]
 		fmt.Printf("%s: %d fail, %d are unknown, %d pass\n", class, a.failed, a.unknown, a.passed)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/tests/internal/generator/model"
 	"github.com/holdfast-io/holdfast/tests/internal/generator/program"
@@ -64,7 +65,7 @@ func TestEveryValueIsDrawnAndCanBeReplayed(t *testing.T) {
 		}
 	}
 	// A program without an invariant is never drawn. It is what a program with --serial is compared with.
-	specs = append(specs, first(SerialPrograms(1), 200)...)
+	specs = slices.Concat(specs, first(LoggingPrograms(1), 200), first(ComposedPrograms(1, false), 500))
 	specs = append(specs, draw(2, 30_000)...) // few programs can have an advisory lock
 	specs = append(specs, parse(t, "invariant=none"))
 	for _, d := range program.Dimensions {
@@ -76,9 +77,55 @@ func TestEveryValueIsDrawnAndCanBeReplayed(t *testing.T) {
 	}
 }
 
+func TestReservedLocksAreDrawnOnlyOnRequest(t *testing.T) {
+	const n = 900
+	for useReserved, want := range map[bool]int{false: 0, true: n / 3} {
+		reserved, open := 0, 0
+		for _, s := range first(ComposedPrograms(1, useReserved), n) {
+			if parse(t, s.String()) != s {
+				t.Errorf("%s is parsed as another program", s)
+			}
+			if _, isComposed := s.Parts(); s.IsReserved() {
+				reserved++
+			} else if isComposed {
+				open++
+			}
+		}
+		if reserved > want || reserved < want*99/100 || open < n/20 {
+			t.Errorf("got %d reserved and %d open locks, want %d reserved", reserved, open, want)
+		}
+	}
+}
+
+// printer is a host on which every request succeeds.
+type printer struct{ program.Host }
+
+func (printer) Send(program.Request) (string, error) { return "OK", nil }
+func (printer) Sleep(time.Duration)                  {}
+func (printer) Now() time.Time                       { return time.Unix(0, 0) }
+
+func TestEachLogPrintsItsOwnLines(t *testing.T) {
+	for log, want := range map[string]string{
+		"none": "", "queries": "query:", "requests": "Started Completed", "banner": "orders worker ready",
+		"all": "orders worker ready Started query: Completed",
+	} {
+		var firstWords []string
+		p := program.Process{Spec: parse(t, "log="+log), Random: func() uint64 { return 1 }}
+		p.Print = func(line string) { firstWords = append(firstWords, strings.Fields(line)[0]) }
+		if err := p.Run(printer{}); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(slices.Compact(firstWords), " "); got != want {
+			t.Errorf("log=%s: the lines begin with %q, want %q", log, got, want)
+		}
+	}
+}
+
 func TestInvalidSpecsAreRejected(t *testing.T) {
 	for _, text := range []string{
 		"", "color=red", "lock=door", "lock=set+list", "noise=cache+drums", "length=long", "bug=loss-ignored",
+		"lock=zset+score+until-iso+delete+lua", "lock=value+ttl+left-ms+free+command", "zone=east",
+		"lock=value+value+until-s+delete+lua,lease=1s",
 	} {
 		if s, err := program.Parse(text); err == nil {
 			t.Errorf("%q is parsed as %s", text, s)

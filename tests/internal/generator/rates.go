@@ -2,6 +2,7 @@ package generator
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -30,7 +31,7 @@ func (all Results) FalsePassPercent() float64 {
 	return 100 * float64(all.Count(FalsePass)) / float64(max(all.withBug(), 1))
 }
 
-// Table returns the counts for each value of each dimension, and then for all programs.
+// Table returns the counts for each value of each dimension, for each part of a lock, and then for all programs.
 func (all Results) Table() string {
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
@@ -42,9 +43,30 @@ func (all Results) Table() string {
 			}
 		}
 	}
+	byPart := all.byPart()
+	for _, part := range slices.Sorted(maps.Keys(byPart)) {
+		fmt.Fprintf(w, "%s\t%s\n", part, byPart[part].row())
+	}
 	fmt.Fprintf(w, "total\t%s\n", all.row())
 	_ = w.Flush() // a builder cannot fail
 	return text.String()
+}
+
+func (all Results) byPart() map[string]Results {
+	groups := map[string]Results{}
+	for _, r := range all {
+		p, isComposed := r.Spec.Parts()
+		if !isComposed {
+			continue
+		}
+		for _, part := range []string{
+			"owner=" + p.Owner, "time=" + p.Time, "meaning=" + p.Meaning, "release=" + p.Release, "atomic=" + p.Atomic,
+			fmt.Sprint("reserved=", p.IsReserved()),
+		} {
+			groups["lock."+part] = append(groups["lock."+part], r)
+		}
+	}
+	return groups
 }
 
 func (all Results) row() string {

@@ -30,6 +30,8 @@ type Servers struct {
 	DatabaseURL string
 	// UsesMySQL is true if that server takes the place of PostgreSQL.
 	UsesMySQL bool
+	// ZoneHours is the offset of the time zone of each database session.
+	ZoneHours int
 }
 
 // With calls a function with a new host, and then closes the host's connections.
@@ -160,7 +162,7 @@ var variable = regexp.MustCompile(`\$[a-z]+`)
 func (h *host) execute(statement string, vars program.Vars) (reply string, err error) {
 	ctx := context.Background()
 	if h.database == nil {
-		if h.database, err = pgconn.Connect(ctx, h.DatabaseURL); err != nil {
+		if h.database, err = h.connectPostgres(ctx); err != nil {
 			return "", err
 		}
 	}
@@ -181,10 +183,21 @@ func (h *host) execute(statement string, vars program.Vars) (reply string, err e
 	return "", nil
 }
 
+func (h *host) connectPostgres(ctx context.Context) (*pgconn.PgConn, error) {
+	config, err := pgconn.ParseConfig(h.DatabaseURL)
+	if err != nil {
+		return nil, err
+	}
+	if h.ZoneHours != 0 { // POSIX counts the hours to the west
+		config.RuntimeParams["timezone"] = fmt.Sprintf("<%+03d>%+d", h.ZoneHours, -h.ZoneHours)
+	}
+	return pgconn.ConnectConfig(ctx, config)
+}
+
 func (h *host) executeInMySQL(statement string, vars program.Vars) (reply string, err error) {
 	ctx := context.Background()
 	if h.mysql == nil {
-		if h.mysql, err = connectMySQL(ctx); err != nil {
+		if h.mysql, err = connectMySQL(ctx, h.ZoneHours); err != nil {
 			return "", err
 		}
 	}
@@ -238,7 +251,7 @@ func (h *host) readReplies(n int) (all replies, _ error) {
 	return all, nil
 }
 
-// readReply returns one empty value for nil.
+// readReply returns one empty value for nil, and for an empty array.
 func (h *host) readReply() ([]string, error) {
 	line, err := h.replies.ReadString('\n')
 	if err != nil {
@@ -254,7 +267,7 @@ func (h *host) readReply() ([]string, error) {
 		return []string{text}, nil
 	}
 	length, err := strconv.Atoi(text)
-	if err != nil || length < 0 {
+	if err != nil || length < 0 || (kind == '*' && length == 0) {
 		return []string{""}, err
 	}
 	if kind == '*' {

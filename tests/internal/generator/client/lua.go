@@ -33,7 +33,7 @@ type compiler struct {
 func (c *compiler) compile(s program.Step) string {
 	source := c.calls(s.First)
 	if s.Test != "" {
-		source += "if " + c.refusal(s) + " then return 0 end "
+		source += c.test(s)
 	}
 	source += c.calls(s.Then)
 	if s.Reads == "" {
@@ -47,10 +47,29 @@ func (c *compiler) compile(s program.Step) string {
 	return source
 }
 
-// refusal returns the condition under which the test of a step fails.
-func (c *compiler) refusal(s program.Step) string {
-	reply, want := c.calls(s.Test), c.expression(s.Want)
-	switch s.Is {
+// test returns the statements that end a script if the test of its step fails.
+func (c *compiler) test(s program.Step) string {
+	reply := c.calls(s.Test)
+	if verb, _, _ := strings.Cut(s.Test, " "); verb == "KEYS" || verb == "HVALS" {
+		reply += "[1] "
+	}
+	if s.Member != "" {
+		reply = fmt.Sprintf("cjson.decode(%sor '{}')['%s'] ", reply, s.Member)
+	}
+	if s.Vacant == "" {
+		return "if " + c.refusal(s, reply) + " then return 0 end "
+	}
+	const format = "local value = %sif value ~= %s and %s then return 0 end "
+	return fmt.Sprintf(format, reply, c.expression(s.Vacant), c.refusal(s, "value "))
+}
+
+// refusal returns the condition under which a reply fails the comparison of a step.
+func (c *compiler) refusal(s program.Step, reply string) string {
+	switch want := c.expression(s.Want); s.Is {
+	case program.Absent:
+		return reply
+	case program.SortsBefore:
+		return fmt.Sprintf("(%sor '') >= %s", reply, want)
 	case program.Present:
 		return "not " + reply
 	case program.Below:

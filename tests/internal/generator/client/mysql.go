@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net/url"
 	"strings"
 
 	_ "github.com/go-sql-driver/mysql" // with its usual settings
@@ -23,7 +24,7 @@ var mysqlDialect = strings.NewReplacer(
 	"$ttl * interval '1 millisecond'", "INTERVAL $ttl * 1000 MICROSECOND",
 	"SELECT $name || ':' || worker FROM generate_series(1, 20) AS worker",
 	"WITH RECURSIVE w (n) AS (SELECT 1 UNION SELECT n + 1 FROM w WHERE n < 20) SELECT CONCAT($name, ':', n) FROM w",
-	"now()", "NOW(6)", "name text", "name varchar(200)", "timestamptz", "datetime(6)",
+	"now()", "NOW(6)", "name text", "name varchar(200)", "timestamptz", "datetime(6)", "timestamp(6)", "datetime(6)",
 )
 
 // mysqlSession is one connection.
@@ -32,8 +33,12 @@ type mysqlSession struct {
 	conn *sql.Conn
 }
 
-func connectMySQL(ctx context.Context) (*mysqlSession, error) {
-	pool, err := sql.Open("mysql", "worker:plain@tcp(database:3306)/shop")
+func connectMySQL(ctx context.Context, zoneHours int) (*mysqlSession, error) {
+	source := "worker:plain@tcp(database:3306)/shop"
+	if zoneHours != 0 {
+		source += "?time_zone=" + url.QueryEscape(fmt.Sprintf("'%+03d:00'", zoneHours))
+	}
+	pool, err := sql.Open("mysql", source)
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/tests/internal/generator/program"
 )
@@ -91,8 +92,17 @@ func boolean(b bool) string {
 }
 
 func (k *keyspace) execute(verb, key string, args []string) string {
+	if verb == "KEYS" {
+		return k.firstKey(strings.TrimSuffix(key, "*"))
+	}
 	e := k.lookup(key)
 	switch verb {
+	case "HVALS": // the programs keep at most one field in such a hash
+		return strings.Join(slices.Collect(maps.Values(e.fields)), "")
+	case "ZREMRANGEBYSCORE":
+		removed := e.removeUpTo(args[1])
+		k.versions[key] += removed
+		return strconv.Itoa(removed)
 	case "GET":
 		return e.fields[""]
 	case "HGET", "ZSCORE":
@@ -117,6 +127,41 @@ func (k *keyspace) execute(verb, key string, args []string) string {
 	return k.write(verb, e, args)
 }
 
+// firstKey returns a key with a prefix, or "".
+func (k *keyspace) firstKey(prefix string) string {
+	for _, key := range slices.Sorted(maps.Keys(k.entries)) {
+		if strings.HasPrefix(key, prefix) && k.lookup(key).size() > 0 {
+			return key
+		}
+	}
+	return ""
+}
+
+// removeUpTo removes the members with a score up to a bound, or below it after "(". It returns their number.
+func (e *entry) removeUpTo(bound string) int {
+	digits, isExclusive := strings.CutPrefix(bound, "(")
+	limit, before := program.Number(digits), e.size()
+	if isExclusive {
+		limit--
+	}
+	maps.DeleteFunc(e.fields, func(_, score string) bool { return program.Number(score) <= limit })
+	return before - e.size()
+}
+
+// expiryOf returns the time that a command or an option of SET means with an amount.
+func (k *keyspace) expiryOf(word, amount string) int64 {
+	switch n := program.Number(amount); word {
+	case "PX", "PEXPIRE":
+		return k.now() + n
+	case "EX", "EXPIRE":
+		return k.now() + 1000*n
+	case "EXAT", "EXPIREAT":
+		return 1000 * n
+	default:
+		return n
+	}
+}
+
 func (k *keyspace) write(verb string, e *entry, args []string) string {
 	switch verb {
 	case "SET":
@@ -125,11 +170,11 @@ func (k *keyspace) write(verb string, e *entry, args []string) string {
 		return k.set(e, args[0], []string{"GET"})
 	case "SETNX":
 		return boolean(k.set(e, args[0], []string{"NX"}) != "")
-	case "PEXPIRE":
-		e.expiry = k.now() + program.Number(args[0])
-		return boolean(e.size() > 0)
-	case "PEXPIREAT":
-		e.expiry = program.Number(args[0])
+	case "PEXPIRE", "PEXPIREAT", "EXPIRE", "EXPIREAT":
+		e.expiry = k.expiryOf(verb, args[0])
+		if args[0] == "0" { // the key does not last until the end of this millisecond
+			e.expiry--
+		}
 		return boolean(e.size() > 0)
 	case "INCR":
 		return e.add("", "1")
@@ -156,11 +201,10 @@ func (k *keyspace) set(e *entry, value string, options []string) (reply string) 
 	old := e.fields[""]
 	if old == "" || !slices.Contains(options, "NX") {
 		e.fields[""], e.expiry, reply = value, 0, "OK"
-		if i := slices.Index(options, "PX"); i >= 0 {
-			e.expiry = k.now() + program.Number(options[i+1])
-		}
-		if i := slices.Index(options, "PXAT"); i >= 0 {
-			e.expiry = program.Number(options[i+1])
+		for _, option := range []string{"PX", "PXAT", "EX", "EXAT"} {
+			if i := slices.Index(options, option); i >= 0 {
+				e.expiry = k.expiryOf(option, options[i+1])
+			}
 		}
 	}
 	if slices.Contains(options, "GET") {
@@ -179,14 +223,14 @@ func (e *entry) changeMembers(verb string, args []string) {
 			}
 		}
 	case "ZADD":
-		e.fields[args[1]] = args[0]
+		score, member := args[len(args)-2], args[len(args)-1]
+		if args[0] != "NX" || e.fields[member] == "" {
+			e.fields[member] = score
+		}
 	case "SADD":
 		e.fields[args[0]] = "1"
 	case "HDEL", "ZREM", "SREM":
 		maps.DeleteFunc(e.fields, func(field, _ string) bool { return slices.Contains(args, field) })
-	case "ZREMRANGEBYSCORE":
-		limit := program.Number(args[1])
-		maps.DeleteFunc(e.fields, func(_, score string) bool { return program.Number(score) <= limit })
 	case "LREM":
 		e.list = slices.DeleteFunc(e.list, func(element string) bool { return element == args[1] })
 	default:

@@ -124,7 +124,7 @@ func newPlan(s program.Spec, f Fault, starts ...time.Duration) Plan {
 func plans(s program.Spec) iter.Seq[Plan] {
 	const maxRequests, soon = 24, 10 * time.Millisecond
 	ttl, work := s.TTL(), s.WorkTime()
-	long := ttl*13/10 + work
+	long := ttl*13/10 + s.Rounding() + work
 	faults := []Fault{
 		{Kind: pauseBefore, Length: ttl / 4}, {Kind: pauseBefore, Length: ttl * 7 / 10},
 		{Kind: crash}, {Kind: loseRequest}, {Kind: loseReply}, {Kind: restart},
@@ -132,7 +132,7 @@ func plans(s program.Spec) iter.Seq[Plan] {
 		{Kind: slowCall, Length: long}, {Kind: outage, Length: long},
 	}
 	return func(yield func(Plan) bool) {
-		for _, rival := range []time.Duration{0, work / 2, work + 2*soon, ttl * 21 / 20} {
+		for _, rival := range []time.Duration{0, work / 2, work + 2*soon, ttl*21/20 + s.Rounding()} {
 			if !yield(newPlan(s, Fault{}, 0, rival, rival+soon)) {
 				return
 			}
@@ -158,7 +158,7 @@ func plans(s program.Spec) iter.Seq[Plan] {
 // arrivals returns when a rival may start, for a fault with a time and a length. alone is a run of one worker.
 func arrivals(alone *world, at, length time.Duration) []time.Duration {
 	s, untilHeld := alone.spec, alone.ledger.leases[0].from.Sub(epoch)+2*latency
-	atOnce, afterLease, resume := at+5*time.Millisecond, at+s.TTL()*21/20, at+length
+	atOnce, afterLease, resume := at+5*time.Millisecond, at+s.TTL()*21/20+s.Rounding(), at+length
 	if length > s.TTL() { // the last two rivals hold the lock when the victim goes on
 		return []time.Duration{atOnce, afterLease, resume - untilHeld - s.WorkTime()/2, resume - untilHeld}
 	}

@@ -3,9 +3,11 @@
 package model
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/tests/internal/generator/program"
 )
 
@@ -56,13 +58,49 @@ func TestEachBugDoesHarm(t *testing.T) {
 	}
 }
 
+// everyLock returns the names of locks, and all other combinations of parts.
+func everyLock() []string {
+	locks := slices.Clone(program.Lookup("lock").Values)
+	for _, parts := range program.Combinations() {
+		locks = append(locks, parts.String())
+	}
+	return locks
+}
+
+// The grader asks the model about each program anyway, so a sample is enough outside make long.
+func TestComposedLocksDoHarmOnlyWithABug(t *testing.T) {
+	stride := 23
+	if needs.Long() {
+		stride = 1
+	}
+	all := program.Combinations()
+	if len(all) < stride {
+		t.Fatalf("there are only %d combinations", len(all))
+	}
+	for i := 0; i < len(all); i += stride {
+		for rest, isHarmful := range map[string]bool{
+			"bug=none,renew=inline,verify=yes": false, "bug=none,length=long,renew=watchdog": false,
+			"bug=racy-acquire": true, "bug=no-expiry": true, "bug=split-expire": true, "bug=blind-release": true,
+			"bug=short-lease,length=long": true,
+		} {
+			s, err := program.Parse("lock=" + all[i].String() + "," + rest)
+			if err != nil { // not every lock can have every bug
+				continue
+			}
+			if answer := Judge(s); (answer.Harm != Harmless) != isHarmful {
+				t.Errorf("%s: %s", s, answer)
+			}
+		}
+	}
+}
+
 // This also shows that each lease ends, and lets the rival in.
 func TestALateWriteIsADesignLimit(t *testing.T) {
-	for _, lock := range program.Lookup("lock").Values {
+	for _, lock := range everyLock() {
 		s := parse(t, "lock="+lock)
 		isBroken := false
 		for request := 1; request <= 5; request++ {
-			p := newPlan(s, Fault{pauseAfter, request, 8 * time.Second}, 0, 6*time.Second)
+			p := newPlan(s, Fault{pauseAfter, request, 8 * time.Second}, 0, 7*time.Second)
 			isBroken = isBroken || newWorld(s, p).run()
 			if harm := harmOf(s, p); harm != Harmless {
 				t.Errorf("%s: %s in %s", s, harm, p)

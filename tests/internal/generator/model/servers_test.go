@@ -85,10 +85,15 @@ func mirroredPrograms() (specs []program.Spec) {
 		},
 		"store":  {"work=once", "work=stock", "work=transfer,commit=lua"},
 		"work":   {"data=postgres"},
+		"zone":   {"lock=json+value+since-local+zero+lua,renew=inline"},
 		"noise":  {"bug=none"},
 		"marker": {"bug=none"},
 	} {
-		for _, value := range program.Lookup(dimension).Values {
+		values := program.Lookup(dimension).Values
+		if dimension == "lock" {
+			values = everyLock()
+		}
+		for _, value := range values {
 			for _, rest := range rests {
 				if s, err := program.Parse(dimension + "=" + value + ",lease=10m," + rest); err == nil {
 					specs = append(specs, s)

@@ -21,7 +21,7 @@ func (s Spec) batchesInScript() bool   { return strings.HasSuffix(s.Batch, "scri
 func (s Spec) batchConflict() string {
 	switch {
 	case s.Batch == Apart:
-	case s.NeedsDatabase() || locks[s.Lock].watches:
+	case s.NeedsDatabase() || lockOf(s).watches:
 		return "only single requests to Redis can be joined"
 	case s.readsWithAcquire() && slices.Contains([]string{racyAcquire, splitExpire, staleRead, unmarked}, s.Bug):
 		return "the program has no single acquire that a read follows"

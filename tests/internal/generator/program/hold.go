@@ -9,8 +9,8 @@ type hold struct {
 	isReleased, isLost atomic.Bool
 }
 
-// recall sets $held to the deadline that the holder has last stored.
-func (t *thread) recall(h *hold) { t.vars["$held"] = decimal(h.end.Load()) }
+// recall sets $held to the time that the holder has last stored.
+func (t *thread) recall(h *hold) { t.vars["$held"] = t.storedTime(h.end.Load()) }
 
 // hasLost reports whether the thread gives up its work, because its lease is gone.
 func (t *thread) hasLost(h *hold) bool { return h != nil && h.isLost.Load() && t.Bug != lossIgnored }

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"encoding/json"
 	"errors"
 	"strconv"
 	"strings"
@@ -75,7 +76,11 @@ type Step struct {
 	First, Test string
 	Is          Comparison
 	Want        string
-	Then        string
+	// Member, if set, means that the reply is nil or a JSON document, and that this member of it is tested.
+	Member string
+	// Vacant, if set, is a further reply for which the test holds.
+	Vacant string
+	Then   string
 	// Reads are the last commands of a script whose test holds. Its reply has a further line for each.
 	Reads string
 }
@@ -85,15 +90,27 @@ type Comparison int
 
 // The comparisons.
 const (
-	Equal   Comparison = iota
-	Present            // the reply is not nil
-	Below              // the reply is nil, or begins with a smaller number
-	Suffix             // the reply ends with the value
+	Equal       Comparison = iota
+	Present                // the reply is not nil
+	Below                  // the reply is nil, or begins with a smaller number
+	Suffix                 // the reply ends with the value
+	Absent                 // the reply is nil
+	SortsBefore            // the reply is nil, or is text that sorts before the value
 )
 
 // Accepts reports whether the test of the step holds.
 func (s Step) Accepts(reply string, vars Vars) bool {
+	if s.Member != "" && reply != "" {
+		reply = memberOf(reply, s.Member)
+	}
+	if s.Vacant != "" && reply == vars.Value(s.Vacant) {
+		return true
+	}
 	switch want := vars.Value(s.Want); s.Is {
+	case Absent:
+		return reply == ""
+	case SortsBefore:
+		return reply < want
 	case Present:
 		return reply != ""
 	case Below:
@@ -103,6 +120,14 @@ func (s Step) Accepts(reply string, vars Vars) bool {
 	default:
 		return reply == want
 	}
+}
+
+func memberOf(document, name string) string {
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal([]byte(document), &members); err != nil {
+		panic("program: " + document + " is no document")
+	}
+	return strings.Trim(string(members[name]), `"`)
 }
 
 // Number returns the number before the first colon of a reply, or the balance in a document, or else 0.

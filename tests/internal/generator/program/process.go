@@ -16,8 +16,9 @@ type Process struct {
 	Random func() uint64
 	// Stopping reports whether the process was asked to shut down.
 	Stopping func() bool
-	// Observe may be nil.
+	// Observe may be nil, and so may Print, which prints a line of the log.
 	Observe func(Event)
+	Print   func(line string)
 
 	ended atomic.Bool
 }
@@ -38,8 +39,9 @@ func (p *Process) newThread(h Host) *thread {
 	if p.Bug == ownKey {
 		key = fmt.Sprint(key, ":", p.Worker)
 	}
-	return &thread{Process: p, Host: h, lock: locks[p.Lock], ttl: p.TTL(), vars: Vars{
-		"$key": key, "$key2": key + ":by", "$ttl": millis(p.TTL()),
+	return &thread{Process: p, Host: h, lock: lockOf(p.Spec), ttl: p.TTL(), vars: Vars{
+		"$key": key, "$key2": key + ownerSuffix, "$keytime": key + timeSuffix, "$holders": key + holderInfix + "*",
+		"$ttl": millis(p.TTL()), "$seconds": decimal(int64(p.TTL() / time.Second)),
 		"$keya": "account:main", "$keyb": "account:savings", "$keyall": "accounts", "$keylog": "journal",
 		"$keysent": "report:sent", "$keydone": "done:orders", "$keyqueue": "queue:orders",
 	}}
@@ -55,15 +57,6 @@ func (t *thread) spawn(f func(*thread)) {
 }
 
 func (t *thread) newToken() string { return fmt.Sprintf("%016x%016x", t.Random(), t.Random()) }
-
-// readClock sets $now to the time in milliseconds, $end to one lease later, $stale to one lease earlier, and $claim
-// to "$end:$token". It returns $end.
-func (t *thread) readClock() int64 {
-	now, ttl := t.Now().UnixMilli(), t.ttl.Milliseconds()
-	t.vars["$now"], t.vars["$end"], t.vars["$stale"] = decimal(now), decimal(now+ttl), decimal(now-ttl)
-	t.vars["$claim"] = t.vars["$end"] + ":" + t.vars["$token"]
-	return now + ttl
-}
 
 func (t *thread) report(kind EventKind) {
 	if t.Observe == nil {
@@ -82,7 +75,9 @@ func (t *thread) report(kind EventKind) {
 
 // Start starts the background threads of the process, which run until stop is called.
 func (p *Process) Start(h Host) (stop func()) {
-	p.newThread(h).makeNoise(atStart)
+	t := p.newThread(h)
+	t.logStartup()
+	t.makeNoise(atStart)
 	return func() { p.ended.Store(true) }
 }
 
@@ -134,6 +129,8 @@ var markers = map[string]func(ttl time.Duration) string{
 // round is one attempt at the work, with its noise.
 func (t *thread) round() (isDone bool, err error) {
 	t.prefetched = nil
+	logEnd := t.logRequest()
+	defer func() { logEnd(err) }()
 	t.makeNoise(beforeLock)
 	defer t.makeNoise(afterLock)
 	if t.Marker != None && t.bestEffort("EXISTS $keydone") == "1" {

@@ -11,6 +11,7 @@ import (
 
 // send makes a request, together with the thread's cargo if it has any.
 func (t *thread) send(r Request) (string, error) {
+	t.logQuery(r)
 	c := t.cargo
 	if c == nil {
 		return t.Send(r)
@@ -99,8 +100,13 @@ func (t *thread) atomically(s Step) (bool, error) {
 }
 
 func (t *thread) watching(s Step) (bool, error) {
+	if s.First != "" { // a write after WATCH would abort the transaction
+		if _, err := t.do(s.First); err != nil {
+			return false, err
+		}
+	}
 	test := s
-	test.First, test.Then = "WATCH $key", ""
+	test.First, test.Then = "WATCH "+strings.Fields(s.Test)[1], ""
 	holds, err := t.separately(test)
 	if err != nil {
 		return false, err

@@ -13,15 +13,15 @@ import (
 // Spec describes a program and its test. It has a field for each of the [Dimensions], and is written as the values
 // that differ from their defaults: "bug=stale-read,lock=zset".
 type Spec struct {
-	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker   string
-	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work string
-	Batch, Database, Effect, Invariant, Payload, RowKey          string
+	Bug, Commit, Data, Form, Lease, Length, Life, Lock, Marker     string
+	Name, Noise, Renew, Retry, Script, Store, Verify, Wait, Work   string
+	Batch, Database, Effect, Invariant, Log, Payload, RowKey, Zone string
 }
 
 // Dimension is one way in which programs differ.
 type Dimension struct {
 	Name string
-	// Values begins with the default.
+	// Values begins with the default. The dimension "lock" also accepts the combinations of [Parts].
 	Values []string
 	// Neutral is true if the value must change neither the verdict nor the cause.
 	Neutral bool
@@ -41,7 +41,7 @@ const (
 
 // The values of the dimension "form", which is how the test names the program.
 const (
-	// Function is a Go function, as for holdfast.Check. A program that needs a database is a command instead.
+	// Function is a Go function, as for holdfast.Check. A program with a database or a log is a command instead.
 	Function = "function"
 	Command  = "command"
 	// Procfile has one line. Sleeper has a second program that only sleeps, and Poller one that polls an empty queue.
@@ -85,6 +85,7 @@ var Dimensions = []Dimension{
 	{"length", []string{"short", "instant", "long"}, false, func(s *Spec) *string { return &s.Length }},
 	{"life", []string{Job, Endless, Service, Consumer}, true, func(s *Spec) *string { return &s.Life }},
 	{"lock", namesOf(locks, "setnx"), true, func(s *Spec) *string { return &s.Lock }},
+	{"log", logs, true, func(s *Spec) *string { return &s.Log }},
 	{"marker", namesOf(markers, None), true, func(s *Spec) *string { return &s.Marker }},
 	{"name", []string{"lock:orders", "orders:busy", "tenant:42:owner"}, true, func(s *Spec) *string { return &s.Name }},
 	{"noise", namesOf(noises, None), true, func(s *Spec) *string { return &s.Noise }},
@@ -97,6 +98,7 @@ var Dimensions = []Dimension{
 	{"verify", []string{"no", "yes"}, false, func(s *Spec) *string { return &s.Verify }},
 	{"wait", []string{"skip", "poll", "timeout"}, false, func(s *Spec) *string { return &s.Wait }},
 	{"work", []string{"counter", "stock", "once", "transfer"}, false, func(s *Spec) *string { return &s.Work }},
+	{"zone", namesOf(zones, UTC), true, func(s *Spec) *string { return &s.Zone }},
 }
 
 // namesOf returns a default, followed by the other names of a table.
@@ -147,8 +149,8 @@ func Parse(text string) (Spec, error) {
 		}
 		s = d.Set(s, values)
 		for _, value := range d.Of(s) {
-			if !slices.Contains(d.Values, value) {
-				return Spec{}, fmt.Errorf("%s: %s must be one of %s", text, name, strings.Join(d.Values, ", "))
+			if err := d.check(value); err != nil {
+				return Spec{}, fmt.Errorf("%s: %w", text, err)
 			}
 		}
 	}
@@ -156,6 +158,17 @@ func Parse(text string) (Spec, error) {
 		return Spec{}, fmt.Errorf("%s: %s", text, conflict)
 	}
 	return s, nil
+}
+
+func (d Dimension) check(value string) error {
+	switch {
+	case slices.Contains(d.Values, value):
+		return nil
+	case d.Name == "lock":
+		_, err := parseParts(value)
+		return err
+	}
+	return fmt.Errorf("%s must be one of %s", d.Name, strings.Join(d.Values, ", "))
 }
 
 func (s Spec) String() string {
@@ -180,7 +193,7 @@ func (s Spec) Base() Spec {
 
 // Conflict returns why the values of a spec do not go together, or "" if it is valid.
 func (s Spec) Conflict() string {
-	l := locks[s.Lock]
+	l := lockOf(s)
 	outlastsLease := s.Length == "long" && s.Renew == None
 	usesLease := s.Renew != None || s.verifies() || s.Length == "long"
 	fits := Bugs[s.Bug].fits
@@ -203,6 +216,12 @@ func (s Spec) Conflict() string {
 		return "this lock has no lease"
 	case s.Retry != None && (l.endsWithSession || l.lacksToken):
 		return "a retry is not safe with this lock"
+	case s.Zone != UTC && !s.HasTimeZone():
+		return "the lock stores no time that has a zone"
+	case l.parts.roundsToSeconds() && s.TTL() == time.Second:
+		return "whole seconds are too coarse for this lease"
+	case l.parts.roundsToSeconds() && l.lacksToken && s.Renew == "watchdog":
+		return "a late renewal could take the next holder's second for its own"
 	case fits != nil && !fits(s, l):
 		return "the program lacks the code that its bug changes"
 	}
@@ -213,6 +232,20 @@ func (s Spec) Conflict() string {
 func (s Spec) TTL() time.Duration {
 	ttl, _ := time.ParseDuration(s.Lease) // all values of the dimension are durations
 	return ttl
+}
+
+// Rounding returns how much longer than [Spec.TTL] a lease may last.
+func (s Spec) Rounding() time.Duration {
+	if lockOf(s).parts.roundsToSeconds() {
+		return time.Second
+	}
+	return 0
+}
+
+// HasTimeZone reports whether the lock stores a time as text, or in a row.
+func (s Spec) HasTimeZone() bool {
+	l := lockOf(s)
+	return l.parts.hasTextTime() || (s.LocksInDatabase() && !l.endsWithSession)
 }
 
 // WorkTime returns the time between the read and the write.
@@ -233,7 +266,7 @@ func (s Spec) Loops() bool { return s.Life == Endless || s.Life == Consumer }
 func (s Spec) NeedsDatabase() bool { return s.Data != Redis || s.LocksInDatabase() }
 
 // LocksInDatabase reports whether the lock is outside Redis.
-func (s Spec) LocksInDatabase() bool { return isSQL(locks[s.Lock].acquire.Test) }
+func (s Spec) LocksInDatabase() bool { return isSQL(lockOf(s).acquire.Test) }
 
 func (s Spec) verifies() bool { return s.Verify == "yes" }
 

@@ -86,6 +86,9 @@ func (p *Process) Migrate(h Host) error {
 	}
 	var statements []string
 	for _, table := range lockTables {
+		if p.Zone != UTC { // the columns then have the local time of the session
+			table = strings.ReplaceAll(table, "timestamptz", "timestamp(6)")
+		}
 		statements = append(statements, fmt.Sprintf(table, key))
 	}
 	for _, statement := range append(statements, schema...) {

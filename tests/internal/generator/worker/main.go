@@ -48,10 +48,12 @@ func run(args []string) error {
 	servers := client.Servers{
 		DialRedis: dialRedis, Dial: new(net.Dialer).DialContext,
 		DatabaseURL: os.Getenv("DATABASE_URL") + "?sslmode=disable", UsesMySQL: spec.Database == program.MySQL,
+		ZoneHours: spec.ZoneHours(),
 	}
 	address := net.JoinHostPort("127.0.0.1", os.Getenv("PORT"))
 	switch action {
 	case "run":
+		p.Print = func(line string) { fmt.Println(line) }
 		if spec.Life == program.Service {
 			return serve(ctx, &http.Server{Addr: address, Handler: servers.Handler(ctx, p)})
 		}
