@@ -13,7 +13,7 @@ import (
 // unexplainedAfterFault applies if a fault did more than delay a worker. It leaves one case to be reported
 // as a race: two workers hold the same key on different servers, as after a fallback to another server.
 func unexplainedAfterFault(f *facts.Facts) *Evidence {
-	onlyDelayed := !f.Had(^trace.Delayed) && f.Timeout() == 0
+	onlyDelayed := !f.Had(^trace.Delayed|trace.CutOff) && f.Timeout() == 0
 	if a, _ := overlappingHolds(f, isSplit); a != nil || onlyDelayed {
 		return nil
 	}

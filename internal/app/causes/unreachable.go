@@ -40,3 +40,22 @@ func worksAfterDrop(f *facts.Facts) *Evidence {
 	}
 	return nil
 }
+
+// leadsWhileCutOff applies if a leader goes on beginning work long after a partition has ended its lease.
+//
+//	w1  acquire  renewal hangs  lease ends           (a further lease)  work
+//	w2                                      acquire                     work
+func leadsWhileCutOff(f *facts.Facts) *Evidence {
+	h, work := f.WorkOfDeposedLeader()
+	if h == nil {
+		return nil
+	}
+	next := f.Successor(h)
+	const summary = "%s, while it was cut off from its servers. w%d became the leader. " +
+		"Over a lease later, w%d still began new work."
+	evidence := at(work, summary, leaseEnd(h), next.Worker, h.Worker)
+	evidence.Related = []int{h.Acquire, next.Acquire}
+	evidence.Fix = "Note when the last successful renewal was sent, and begin no work once that is a lease ago. " +
+		"Do not wait for a renewal to fail, because it may hang."
+	return evidence.testedBy(renewing(f, h))
+}

@@ -192,6 +192,7 @@ func (l *Lock) learn(f *Facts, h *Hold) {
 	if h.IsRenewed() && h.Ending != Expired {
 		l.Renewed = true
 	}
+	l.EndsEarly = l.EndsEarly || min(h.To, f.Exit(h.Worker).At) < f.Stop
 	switch h.Ending {
 	case Released:
 		l.Releases++

@@ -76,6 +76,8 @@ type Lock struct {
 	// Released is false for a key that is left to expire, such as the marker of a job that has run.
 	Released bool
 	Renewed  bool
+	// EndsEarly is true if a hold or its worker has ended before the run was stopped.
+	EndsEarly bool `json:",omitempty"`
 	// HandedOver is true if one worker releases what another has acquired.
 	HandedOver bool
 	// Releases counts the holds that were released.

@@ -26,7 +26,7 @@ func (p *Profile) ForRuns() *Profile {
 	q.Locks, q.Others = map[string]Lock{}, map[string]Other{}
 	for pattern, l := range p.Locks {
 		l.Releases, l.Recurrences, l.Proof, l.Guard = 0, 0, Proof{}, 0
-		l.Exclusive, l.RefusesSecond, l.Overruns = false, false, false
+		l.Exclusive, l.RefusesSecond, l.Overruns, l.EndsEarly = false, false, false, false
 		q.Locks[pattern] = l
 	}
 	for pattern, other := range p.Others {

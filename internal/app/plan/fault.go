@@ -37,6 +37,8 @@ const (
 	Outage Kind = "outage"
 	// LongOutage stops the only server of a lock before the request arrives, for longer than clients retry.
 	LongOutage Kind = "long-outage"
+	// Partition cuts the worker off from Redis and its databases before it sends the request. It keeps running.
+	Partition Kind = "partition"
 	// DropIdle breaks a connection to a database after the reply, so that its session loses its locks.
 	DropIdle Kind = "drop-idle"
 	// Restart restarts Redis when it has answered the request. It keeps its data, but no connection and no script.
@@ -81,6 +83,7 @@ var kinds = map[Kind]struct {
 	Election:    {Noun{"election of a new primary", "elections of a new primary"}, 0},
 	Outage:      {Noun{"Redis outage", "Redis outages"}, 0},
 	LongOutage:  {Noun{"long Redis outage", "long Redis outages"}, disconnects | leadsPause},
+	Partition:   {Noun{"partition", "partitions"}, disconnects},
 	DropIdle:    {Noun{"lost idle connection", "lost idle connections"}, disconnects | leadsPause},
 	Restart:     {Noun{"Redis restart", "Redis restarts"}, disconnects},
 	ClockAhead:  {Noun{"wrong clock", "wrong clocks"}, timed | leadsPause},
@@ -126,7 +129,7 @@ type Fault struct {
 	// At is used if Request is 0. A pause then begins as soon as the worker runs at or after this
 	// time, and SIGTERM or a crash comes at this time.
 	At time.Duration
-	// For is the length of a pause, a slow call or an outage, a clock's offset, or a grace period.
+	// For is the length of a pause, a slow call, a partition or an outage, a clock's offset, or a grace period.
 	For time.Duration
 	// Then is what becomes of the worker if the fault ends it.
 	Then Supervision `json:",omitempty"`

@@ -38,6 +38,8 @@ type Client struct {
 	killed chan struct{}
 	// resume is the Unix time in nanoseconds at which a pause ends. sleepers counts the goroutines that wait for it.
 	resume, sleepers atomic.Int64
+	// partition is nil until a fault cuts the worker off.
+	partition atomic.Pointer[partition]
 	// stopping is set when the run's time is over.
 	stopping atomic.Bool
 	requests atomic.Int64

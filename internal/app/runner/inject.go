@@ -35,6 +35,7 @@ type injection struct {
 var injections = map[plan.Kind]injection{
 	plan.ClockAhead:  {trace.ClockAhead, atStart, (*Client).noteClock},
 	plan.PauseBefore: {trace.Paused, beforeRecording, (*Client).pause},
+	plan.Partition:   {trace.CutOff, beforeRecording, (*Client).cutOff},
 	plan.LoseRequest: {trace.LostRequest, beforeSending, (*Client).loseRequest},
 	plan.ErrorBefore: {trace.LostRequest, atService, (*Client).failBeforeEffect},
 	plan.ErrorAfter:  {trace.LostReply, atService, (*Client).failAfterEffect},
@@ -68,7 +69,12 @@ func (c *Client) pause(f plan.Fault, _ target) {
 
 func (c *Client) loseRequest(_ plan.Fault, at target) {
 	c.run.noteFault(c.Worker, "loses its connection before this request arrives")
-	c.run.update(at.event, func(e *trace.Event, raw *rawEvent) {
+	c.run.markLost(at.event)
+}
+
+// markLost notes that a request never reaches its server.
+func (r *run) markLost(event int) {
+	r.update(event, func(e *trace.Event, raw *rawEvent) {
 		e.Write, e.MayWrite = false, false
 		raw.commands = nil
 	})

@@ -182,6 +182,7 @@ func TestEachFaultIsRecordedWithItsNote(t *testing.T) {
 		"lose-request/1/0s": {trace.LostRequest, "loses its connection before this request arrives"},
 		"lose-reply/1/0s":   {trace.LostReply, "loses its connection before the reply arrives"},
 		"slow-call/1/2s":    {trace.SlowReply, "waits 2s for this reply"},
+		"partition/1/2s":    {trace.CutOff, "is cut off from its servers for 2s"},
 		"crash/1/0s":        {trace.Crashed, "crashes"},
 		"sigterm/1/0s":      {trace.Terminated, "receives SIGTERM"},
 		"outage/1/2s":       {trace.ServerDown, "Redis is down for 2s"},

@@ -75,6 +75,9 @@ func (t *tap) Close() error {
 	if r := t.client.run; t.stalled.Swap(false) {
 		r.locked(func() { r.HungUp = r.now() })
 	}
+	if t.holdClose() {
+		return nil
+	}
 	if !t.isSequenced() {
 		return t.Conn.Close()
 	}

@@ -19,7 +19,8 @@ const (
 	sequencerSlot = 8 * plan.MaxWorkers
 	schedulerSlot = sequencerSlot + 1
 	// renewerSlot and the next slot are for the renewals of an experiment.
-	renewerSlot = schedulerSlot + 1
+	renewerSlot   = schedulerSlot + 1
+	partitionSlot = renewerSlot + 2
 )
 
 // Slot returns the nanosecond of each microsecond at which a worker wakes from its own sleeps.

@@ -33,6 +33,8 @@ type tap struct {
 	// stalled is true during a slow call, and wasSlow from then until the next read.
 	stalled, wasSlow atomic.Bool
 	isClosed         atomic.Bool
+	// hasSent is true once a request of a worker has gone to the server.
+	hasSent atomic.Bool
 
 	mu      sync.Mutex
 	decoder wire.Decoder
@@ -84,9 +86,22 @@ func (t *tap) Write(b []byte) (int, error) {
 	}
 	request, location := t.decodeRequest(b)
 	if request.Text == "" {
+		if t.holdBytes(b) {
+			return len(b), nil
+		}
 		return t.forward(0, b)
 	}
 	o := t.observe(request, location)
+	c.cutOffIfDue(&o)
+	if t.holdRequest(o, request, b) {
+		return len(b), nil
+	}
+	return t.send(o, request, b)
+}
+
+// send records a worker's request, and sends it with its fault.
+func (t *tap) send(o observation, request wire.Request, b []byte) (int, error) {
+	c := t.client.acting()
 	paused := c.pauseIfDue(func(f plan.Fault) bool { return strikesAt(beforeRecording, f) && o.isTarget(f) })
 	if c.Ended() {
 		return 0, net.ErrClosed
@@ -101,6 +116,7 @@ func (t *tap) Write(b []byte) (int, error) {
 		t.clearWriteDeadline()
 	}
 	t.noteConnection(event)
+	t.hasSent.Store(true)
 	t.latest.Store(int64(event))
 	fault := c.run.strike(event, o.isTarget)
 	at := target{tap: t, worker: o.Worker, event: event}
@@ -203,6 +219,7 @@ func (t *tap) receive(b []byte) (int, error) {
 	if n == 0 {
 		return n, err
 	}
+	t.holdReply()
 	if !c.acting().isWorker() {
 		t.match(b[:n]) // the decoder must follow the conversation
 		return n, err

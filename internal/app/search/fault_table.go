@@ -69,6 +69,10 @@ var faultTable = []faultRow{
 		duration: gracePeriod, refine: withTimedSignals, endsRenewals: true, leavesState: true, pairRank: 1,
 	},
 	{kind: plan.Restart, rounds: []length{long, short}, applies: restartApplies, endsRenewals: true, leavesState: true},
+	{
+		kind: plan.Partition, rounds: []length{long}, applies: partitionApplies,
+		duration: partitionDuration, refine: beforeLeadersRest, endsRenewals: true,
+	},
 	{kind: plan.Outage, rounds: []length{short}, applies: outageApplies, duration: outageDuration},
 	{kind: plan.Election, rounds: []length{short}, applies: electionApplies},
 	{

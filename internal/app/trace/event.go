@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"hash/fnv"
 	"time"
 )
@@ -103,6 +104,8 @@ type Event struct {
 	Server string `json:",omitempty"`
 	// Connection is the index of the first request on the same connection.
 	Connection int `json:",omitempty"`
+	// Issued is when the worker made a request that a partition has held up until At, or 0.
+	Issued time.Duration `json:",omitempty"`
 	// Answered is when the reply arrived, or 0.
 	Answered time.Duration `json:",omitempty"`
 	// InTransaction is true if an SQL transaction is open after the reply.
@@ -145,6 +148,9 @@ type Event struct {
 	// Parts has the commands of a short pipeline.
 	Parts []Part `json:",omitempty"`
 }
+
+// IssuedAt returns when the worker caused the event.
+func (e *Event) IssuedAt() time.Duration { return cmp.Or(e.Issued, e.At) }
 
 // Part is one command of a pipeline.
 type Part struct {

@@ -24,12 +24,13 @@ const (
 	Restarted                      // a server lost its connections and its scripts, but no data
 	LockDown                       // the server that was down was a lock's only server, and clients gave up on it
 	LostSession                    // an idle connection to a database broke, and its session lost its locks
+	CutOff                         // a running worker could not reach its servers, and its requests waited
 )
 
 // Groups of effects.
 const (
-	// Delayed are the effects that only cost a worker time.
-	Delayed = Paused | SlowReply
+	// Delayed are the effects that only cost a worker time, unless it stops waiting.
+	Delayed = Paused | SlowReply | CutOff
 	// Unavailable are the effects that take a server away for a while.
 	Unavailable = NoPrimary | ServerDown
 	// AnyEffect has all effects.
@@ -104,9 +105,9 @@ func (t *Trace) Timeout() time.Duration {
 }
 
 // WasInterrupted reports whether a fault has cost a worker more than time. A slow reply that the worker stops waiting
-// for is as good as lost.
+// for is as good as lost, and a partition outlasts most timeouts.
 func (t *Trace) WasInterrupted(worker int) bool {
-	return t.Suffered(worker, ^Delayed) || (t.LastFault().Worker == worker && t.Timeout() > 0)
+	return t.Suffered(worker, ^Delayed|CutOff) || (t.LastFault().Worker == worker && t.Timeout() > 0)
 }
 
 // HadPair reports whether two faults have struck. A pause that only makes the workers meet after another fault

@@ -21,7 +21,7 @@ var effectNames = map[string]trace.Effect{
 	"lost-reply": trace.LostReply, "crashed": trace.Crashed, "terminated": trace.Terminated,
 	"lost-writes": trace.LostWrites, "no-primary": trace.NoPrimary, "server-down": trace.ServerDown,
 	"clock-ahead": trace.ClockAhead, "restarted": trace.Restarted,
-	"lock-down": trace.ServerDown | trace.LockDown, "lost-session": trace.LostSession,
+	"lock-down": trace.ServerDown | trace.LockDown, "lost-session": trace.LostSession, "cut-off": trace.CutOff,
 }
 
 // onServer are the effects whose note belongs to no worker.
@@ -247,7 +247,7 @@ func parseFault(text string) (f trace.Fault, err error) {
 
 // strikesRequest reports whether a fault belongs to a request that its worker has made some time before.
 func strikesRequest(effect trace.Effect, after time.Duration) bool {
-	const mayComeAnyTime = trace.Paused | trace.Crashed | trace.Terminated | trace.ClockAhead
+	const mayComeAnyTime = trace.Paused | trace.CutOff | trace.Crashed | trace.Terminated | trace.ClockAhead
 	return after == 0 || effect&mayComeAnyTime == 0
 }
 

@@ -90,6 +90,12 @@ func (r *reader) request(index int) error {
 		return errors.New("holdfast does not record this request")
 	}
 	r.complete(&r.Events[event], s, x)
+	if stated, ok := s.attributes["issued"]; ok {
+		var err error
+		if r.Events[event].Issued, err = parseTime(stated); err != nil {
+			return err
+		}
+	}
 	struck, length := r.faultAt(index)
 	if struck == trace.LostRequest {
 		r.Events[event].Write, r.Events[event].MayWrite = false, false

@@ -1,0 +1,70 @@
+package facts
+
+import (
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A holder that is cut off from its servers may finish the work that it has begun too late, and cannot help that. But
+// a leader never finishes. It has a clock, and can stop beginning work once no renewal has been confirmed for a lease.
+
+// IsLeadership reports whether a holder keeps renewing the lock for as long as it runs.
+func (l Lock) IsLeadership() bool { return l.Renewed && !l.EndsEarly }
+
+// WorkOfDeposedLeader returns the hold of a leader that has lost its lease in a partition, and the first checked work
+// that it has begun over a whole lease later. It returns nil and -1 if there is none. Earlier work may have been under
+// way, after a check that was right at its time.
+//
+//	w1      acquire  renewal hangs                              work
+//	lease   |----------------------|. . . . . . . . . . . .|
+//	w2                               acquire                    work
+func (f *Facts) WorkOfDeposedLeader() (*Hold, int) {
+	cut := f.FaultWith(trace.CutOff)
+	if cut == nil {
+		return nil, -1
+	}
+	for _, h := range f.HeldAt(cut.Event) {
+		if !f.LockOf(h).IsLeadership() || f.Successor(h) == nil {
+			continue
+		}
+		work := f.AfterEnd(h, func(i int) bool {
+			return f.NeedsLock(i) && f.isCheckedEffect(i) && f.isBegunLate(i, h, cut)
+		})
+		if work >= 0 {
+			return h, work
+		}
+	}
+	return nil, -1
+}
+
+// isBegunLate reports whether a former holder began some work over a lease after the end of its hold. The work may have
+// waited for a request that the partition held up.
+func (f *Facts) isBegunLate(work int, h *Hold, cut *trace.Fault) bool {
+	issued, healed := f.Events[work].IssuedAt(), f.Events[cut.Event].At+cut.For
+	lease := h.TTL
+	for _, l := range h.Leases { // a renewal may ask for more than the acquire
+		lease = max(lease, l.To-l.From)
+	}
+	if issued > max(healed, h.To)+lease {
+		return true
+	}
+	began := issued
+	if issued > healed { // only its own connection shows since when it has waited
+		began = f.firstHeldUp(cut, work, func(i int) bool { return f.sharesConnection(i, work) })
+	}
+	// The work may also repeat or continue work that has hung.
+	earlier := f.firstHeldUp(cut, work, func(i int) bool { return f.Profile.Guarded[f.Events[i].Site] })
+	return began <= healed && min(began, earlier) > h.To+lease
+}
+
+// firstHeldUp returns when a worker issued the first request that matches, and that a partition has held up. It looks
+// at the events before an index, and returns [trace.Forever] if there is none.
+func (f *Facts) firstHeldUp(cut *trace.Fault, before int, match func(event int) bool) time.Duration {
+	for i := cut.Event + 1; i < before; i++ {
+		if issued := f.Events[i].Issued; issued > 0 && match(i) {
+			return issued
+		}
+	}
+	return trace.Forever
+}
