@@ -125,7 +125,12 @@ func (c *comparison) choices() {
 	c.table([]string{"if ...", "choose", "evidence from the runs"}, [][]string{
 		{"two simultaneous holders only waste work", listed(quick), fmt.Sprintf("an acquire takes at most %d times as long as with the fastest system", quickEnough)},
 		{"they cause damage, and the resource can reject stale fencing tokens", listed(sound), "no fenced write was lost, and no token repeated or decreased under any fault"},
-		{"they cause damage, and the resource cannot check tokens", listed(steady) + ", and keep the holder's work shorter than its lease", "no server fault led to two holders, and the runs with random faults were linearizable"},
+		{
+			"they cause damage, and the resource cannot check tokens",
+			listed(steady) + ", and keep the holder's work shorter than its lease",
+			"of the server faults that [could be injected](#not-tested), none led to two holders, " +
+				"and the runs with random faults were linearizable",
+		},
 	})
 	c.text(fmt.Sprintf("The last option is the weakest: a delayed write caused a lost write with %d of %d systems, and no lock can prevent that.", lates, of))
 }
