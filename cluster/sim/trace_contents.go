@@ -28,10 +28,13 @@ func (n *node) addContents(ev *history.Server, client, key string) {
 		for _, score := range scores {
 			values = append(values, strconv.FormatFloat(score, 'f', -1, 64))
 		}
-	case kind == "list" && ev.PTTL >= 0:
-		owners, _ = n.db.List(key)
-	case kind == "set" && ev.PTTL >= 0:
-		owners, _ = n.db.Members(key)
+	case kind == "list":
+		values, _ = n.db.List(key)
+	case kind == "set":
+		values, _ = n.db.Members(key)
+	}
+	if kind := n.db.Type(key); (kind == "list" || kind == "set") && ev.PTTL >= 0 {
+		owners = values
 	}
 	ev.Contents = text.JoinSmall(values)
 	// A number is a signal or an item of data, and no token.

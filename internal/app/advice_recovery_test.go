@@ -8,17 +8,21 @@ import (
 
 // These workers of adviceTable keep later workers out after a fault.
 
-// countsPermits returns its permit on every path, and exits with 0 if it gets none.
-func countsPermits(n node) {
-	const take = `if redis.call("exists", KEYS[1]) == 1 then return 0 end redis.call("rpush", KEYS[1], ARGV[1]) `
-	script := take + "return 1"
+// popsPermit takes the only permit out of a list, which the first worker fills.
+func popsPermit(n node) {
 	if n.fixed {
-		script = take + `redis.call("pexpire", KEYS[1], 2000) return 1`
+		if n.do("SET", "permit", n.id, "NX", "PX", 2000) != "OK" {
+			return
+		}
+		defer n.unlock("permit")
+	} else {
+		const fill = `if redis.call("setnx", KEYS[1], 1) == 1 then redis.call("rpush", KEYS[2], 1) end return 0`
+		n.do("EVAL", fill, 2, "filled", "permits")
+		if n.do("LPOP", "permits") == "" {
+			return
+		}
+		defer n.do("RPUSH", "permits", 1)
 	}
-	if n.do("EVAL", script, 1, "permits", n.id) == "0" {
-		return
-	}
-	defer n.do("LREM", "permits", 1, n.id)
 	n.store(n.readFor(shortWork))
 }
 

@@ -39,7 +39,7 @@ type advice struct {
 
 var adviceTable = []advice{
 	{cause: "never-expires", work: setsTTLAfterwards},
-	{cause: "never-recovers", work: countsPermits},
+	{cause: "never-recovers", work: popsPermit},
 	{cause: "recovers-late", work: stopsAfterCleanup, costly: true},
 	{cause: "waits-forever", work: skipsReleaseOfDoneItem, costly: true},
 	{cause: "failover", httpWork: numbersTicketsInRedis},

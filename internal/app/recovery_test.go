@@ -56,7 +56,7 @@ func TestLoadingAScriptIsNoFailureToRecover(t *testing.T) {
 }
 
 func TestAFailureToRecoverNeedsNoInvariantAndReplays(t *testing.T) {
-	a := nodeApp(countsPermits, nil, false)
+	a := nodeApp(popsPermit, nil, false)
 	a.Check = nil
 	findings, report := runSearch(t, a, search.Search{Options: options.Options{First: true}})
 	if len(findings) != 1 || findings[0].Plan.Probe == 0 {
@@ -69,6 +69,36 @@ func TestAFailureToRecoverNeedsNoInvariantAndReplays(t *testing.T) {
 	again, report := runSearch(t, a, search.Search{Only: &replayed})
 	if len(again) != 1 || again[0].Run.HistorySHA256 != findings[0].Run.HistorySHA256 {
 		t.Errorf("the plan %v gives %s", replayed, describeSearch(again, report))
+	}
+}
+
+// countsPermits returns its permit on every path, and exits with 0 if it gets none.
+func countsPermits(n node) {
+	const take = `if redis.call("exists", KEYS[1]) == 1 then return 0 end return redis.call("rpush", KEYS[1], ARGV[1])`
+	if n.do("EVAL", take, 1, "permits", n.id) == "0" {
+		return
+	}
+	defer n.do("LREM", "permits", 1, n.id)
+	n.store(n.readFor(shortWork))
+}
+
+// An earlier release did not take the list of permits for a lock, and so named another cause.
+func TestABaselineKeepsAcceptingAFailureToRecover(t *testing.T) {
+	race.Never(t, sameCode)
+	a, o := nodeApp(countsPermits, node.counted, false), options.Options{Workers: 2, Orders: -1}
+	_, first := runSearch(t, a, search.Search{Options: o})
+	former := first.Acceptable()
+	for i := range former {
+		if former[i].Cause == "never-expires" {
+			former[i].Kind, former[i].Cause = "never-recovers", "never-recovers"
+		}
+	}
+	accepted := func(f judge.Finding) bool { return judge.Accepts(former, f) }
+	findings, r := runSearch(t, a, search.Search{Options: o, Accepted: accepted})
+	r.Baseline = &judge.Baseline{Findings: former}
+	r.Evaluate()
+	if r.ExitCode != judge.ExitExpected || !slices.Contains(causesOf(findings), "never-expires") {
+		t.Error(describeSearch(findings, r))
 	}
 }
 
@@ -156,8 +186,8 @@ func TestOnlyAFailureToRecoverIsReported(t *testing.T) {
 	}{
 		"a breaker for two days":         {work: opensBreaker(2 * day)},
 		"a breaker for two months":       {work: opensBreaker(60 * day), omitted: search.RecoveryAfterExpiry},
-		"a daily job with a stuck flag":  {work: flagsItsDay, bugs: []string{"never-recovers"}},
-		"work that is always postponed":  {work: postponesWhenBusy, bugs: []string{"never-recovers"}},
+		"a daily job with a stuck flag":  {work: flagsItsDay, bugs: []string{"never-expires"}},
+		"work that is always postponed":  {work: postponesWhenBusy, bugs: []string{"never-expires"}},
 		"scripts that are loaded lazily": {work: callsScripts(true)},
 		"one of two scripts is lost":     {work: callsScripts(false), bugs: []string{"script-not-reloaded"}},
 	} {

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -65,6 +66,7 @@ func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
 	claims := map[string]Claim{}
 	for pattern, episodes := range l.episodes {
 		if claim, ok := l.claimOf(episodes); ok {
+			claim.Timeout = cmp.Or(claim.Timeout, p.Measured[pattern].Age)
 			claims[pattern] = claim
 		}
 	}

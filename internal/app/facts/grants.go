@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -11,6 +12,10 @@ type keyState struct {
 	holds []*Hold
 	// isZero is true if the key counts its holders, and has none.
 	isZero bool
+	// isReleased is true if the key has only what a release has left.
+	isReleased bool
+	// previous is the last access so far.
+	previous *trace.Access
 	// unowned are the tokens that the setup has left in the key.
 	unowned []string
 }
@@ -26,7 +31,7 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 			continue
 		}
 		if states[a.Location] == nil {
-			states[a.Location] = &keyState{}
+			states[a.Location] = &keyState{previous: &trace.Access{PTTL: trace.Missing}}
 		}
 		state := states[a.Location]
 		worker := 0
@@ -40,10 +45,47 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 		if isSetup := worker == 0 && len(f.Holds) == 0; isSetup {
 			state.unowned = a.Tokens
 		}
-		state.holds = f.apply(a, worker, state.holds, state.holderTokens(a))
+		isReplaced := state.observe(f, a)
+		state.holds = f.apply(a, worker, state.holds, state.holderTokens(a), isReplaced)
 	}
+	f.addFurtherKeys()
 	f.expireAbandoned()
 	return f
+}
+
+// observe applies what [Profile.Observed] knows about an access. It reports whether a worker has taken the key from its
+// holder, and has left the tokens as they were.
+func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
+	u, lock := Use{Event: a.Event, Access: a, before: s.previous}, f.Profile.Observed[a.Key.Pattern]
+	s.previous = a
+	if !u.changesKey() {
+		return false
+	}
+	s.isReleased = false
+	if !a.ByWorker() {
+		return false
+	}
+	all := signatures(f.Trace, u)
+	isRelease := slices.Contains(lock.Releases, all[0]) || slices.Contains(lock.Releases, all[1])
+	s.isReleased = isRelease && u.leavesRecord()
+	isHolder := func(h *Hold) bool { return h.Worker == f.workerOf(u) && !h.isOverdue(a.At) }
+	keepsTokens := slices.Equal(a.Tokens, u.before.Tokens)
+	return keepsTokens && slices.Contains(lock.Acquires, all[0]) && !slices.ContainsFunc(s.holds, isHolder)
+}
+
+// addFurtherKeys lets a request touch a lock if it uses only a key of [Observed.With].
+func (f *Facts) addFurtherKeys() {
+	lockOf := map[trace.Location]trace.Key{}
+	for _, a := range f.Accesses {
+		if lock := f.LockAt(a.Event); !lock.IsZero() && f.Profile.lockWith(a.Key) == lock.Pattern {
+			lockOf[a.Location] = lock
+		}
+	}
+	for _, a := range f.Accesses {
+		if lock, ok := lockOf[a.Location]; ok && a.ByWorker() {
+			f.locks[a.Event] = cmp.Or(f.locks[a.Event], lock)
+		}
+	}
 }
 
 // holderTokens returns the tokens of the workers that hold the key after an access.
@@ -56,7 +98,7 @@ func (s *keyState) holderTokens(a *trace.Access) []string {
 		wasFree := len(s.holds) == 0 && s.isZero
 		s.isZero = a.Zero && (!a.Exclusive || wasFree)
 	}
-	if s.isZero {
+	if s.isZero || s.isReleased {
 		tokens = nil
 	}
 	if len(s.unowned) == 0 {
@@ -72,7 +114,10 @@ func without(tokens, removed []string) []string {
 }
 
 // apply returns the holds of a key after an access that has left these tokens in it.
-func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []string) (after []*Hold) {
+func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []string, isReplaced bool) (after []*Hold) {
+	for ; isReplaced && len(before) > 0; before = before[1:] {
+		before[0].finish(a.Event, a.At, f.endingBy(before[0], a, worker, true))
+	}
 	added := slices.DeleteFunc(slices.Clone(tokens), func(token string) bool {
 		return slices.ContainsFunc(before, func(h *Hold) bool { return h.Token == token })
 	})

@@ -73,6 +73,8 @@ type Hold struct {
 	// timing and timeout describe the time that the holder has stored in a key, as in [Claim].
 	timing  Timing
 	timeout time.Duration
+	// isEstimated is true if the key shows no time, so that a measured lease counts from the request.
+	isEstimated bool
 	// claim is the change that has made a claim.
 	claim *change
 	// isVague is true for a claim of an unknown row, which may be the row of any other hold in its table.

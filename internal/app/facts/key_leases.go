@@ -37,6 +37,17 @@ func ttlDecides(a *trace.Access, end time.Duration) bool {
 // storedEnd returns the end of the lease that a holder's access stores as a time, and notes the hold's timing.
 func (f *Facts) storedEnd(h *Hold, a *trace.Access) (end time.Duration, ok bool) {
 	stored, e, lock := a.Time, &f.Events[a.Event], f.LockOf(h)
+	if measured, isMeasured := f.Profile.Measured[h.Key.Pattern]; isMeasured {
+		h.timing, h.timeout = Deadline, measured.Offset
+		isAcquire := len(h.Leases) == 0
+		if isAcquire {
+			h.isEstimated = stored == 0
+		}
+		if h.isEstimated {
+			return a.At + measured.Age, a.Changed || isAcquire
+		}
+		return f.TimeOf(trace.Value{Time: stored}) + measured.Offset, stored != 0
+	}
 	// The server does not report the scores of a large set, and a script may keep the time in a second key.
 	mayBeUnreported := a.PTTL == trace.Persistent || a.Verb.Has(trace.SortedSet)
 	mayStore := !a.Verb.Has(trace.Read) && !e.Got(trace.False)
@@ -110,6 +121,9 @@ func (f *Facts) expireAbandoned() {
 // run out: an old stamp, a missing heartbeat, or the mere age of a lock without a lease.
 func (f *Facts) mayLookAbandoned(h *Hold) bool {
 	mayBeOutdated := f.DelayOf(h.Worker, trace.Delayed, 0, h.From) > trace.BriefPause
+	if h.isEstimated {
+		return f.wasAway(h) || h.LastLease().To <= h.To+stampPrecision/2
+	}
 	if h.IsPassive || (h.To-h.From < trace.BriefPause && !mayBeOutdated) {
 		return false
 	}

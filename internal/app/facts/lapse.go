@@ -273,7 +273,7 @@ func (f *Facts) AsksAfterLoss(h *Hold) bool {
 		if e.Worker == h.Worker && e.End() > h.To && f.AsksAbout(h, i) && meansThisHold {
 			// Two acquires with binary arguments do not have the same shape.
 			isAcquire := f.AnyHold(func(next *Hold) bool { return next.Acquire == i && next.Token != h.Token })
-			return !isAcquire
+			return !isAcquire || (len(tokens) > 0 && slices.Contains(e.Tokens, tokens[0]))
 		}
 	}
 	return false

@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -20,6 +21,7 @@ type Learner struct {
 	// inDatabase is true if the program takes a lock of a database.
 	inDatabase bool
 	runs       []*trace.Trace
+	exclusions map[string]*exclusion
 	// excluded has the arguments of [Learner.Exclude].
 	excluded []string
 }
@@ -63,9 +65,46 @@ func (l *Learner) Learn(t *trace.Trace) {
 	p.learnTimes(t)
 	l.runs = append(l.runs, t)
 	l.candidates.Workload = p.Workload
-	l.candidates.learnLocks(t)
-	l.count(Examine(t, l.candidates))
+	l.exclusions = learnExclusions(l.runs)
+	if observed := observedLocks(l.exclusions); !reflect.DeepEqual(observed, p.Observed) {
+		p.Observed = observed
+		l.learnLocksAnew()
+	} else {
+		l.learnLocksFrom(t)
+	}
+	p.learnCourses(t)
+	p.learnHandovers(t)
+}
 
+// SetLease sets an entry of [Profile.Measured].
+func (l *Learner) SetLease(pattern string, refused Attempt) {
+	if l.profile.Measured == nil {
+		l.profile.Measured = map[string]Attempt{}
+	}
+	l.profile.Measured[pattern] = refused
+	l.learnLocksAnew()
+}
+
+// learnLocksAnew reads all runs again, because something has changed what their holds are.
+func (l *Learner) learnLocksAnew() {
+	l.candidates.Observed, l.candidates.Measured = l.profile.Observed, l.profile.Measured
+	clear(l.candidates.Locks)
+	clear(l.usage)
+	l.learnLocksFrom(l.runs...)
+}
+
+func (l *Learner) learnLocksFrom(runs ...*trace.Trace) {
+	p := l.profile
+	for _, t := range runs {
+		l.candidates.learnLocks(t)
+		l.count(Examine(t, l.candidates))
+	}
+	for pattern, lock := range l.candidates.Locks {
+		if _, isObserved := p.Observed[pattern]; isObserved {
+			lock.Excludes, lock.Proven = true, lock.Proven || !lock.Intruded
+			l.candidates.Locks[pattern] = lock
+		}
+	}
 	p.Claims = learnClaims(l.runs, l.candidates)
 	p.Others = l.others()
 	l.chooseBetweenKeysAndSets()
@@ -73,8 +112,6 @@ func (l *Learner) Learn(t *trace.Trace) {
 	maps.DeleteFunc(p.Locks, func(pattern string, _ Lock) bool { return p.Others[pattern].Role != "" })
 	p.learnGuardedData(l.runs)
 	p.learnClaimLocks(l.runs)
-	p.learnCourses(t)
-	p.learnHandovers(t)
 	l.finishProfile()
 }
 

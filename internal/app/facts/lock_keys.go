@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -14,6 +13,7 @@ import (
 func lockKeys(t *trace.Trace, p *Profile) (keys map[trace.Location]bool) {
 	if len(p.Declared) > 0 {
 		keys = declaredKeys(t, p.Declared)
+		p.replaceFurtherKeys(keys)
 	} else {
 		keys = inferredKeys(t, p)
 	}
@@ -24,9 +24,22 @@ func lockKeys(t *trace.Trace, p *Profile) (keys map[trace.Location]bool) {
 	return keys
 }
 
-// inferredKeys returns the keys that are set like locks. A key qualifies if a worker creates it with NX, creates
-// it with a TTL in a script, or creates it as [mayBeAcquire] describes and later deletes it. So does a key with the
-// pattern of a known lock.
+// replaceFurtherKeys replaces each key of [Observed.With] by its lock, because a user may name any part of a lock.
+func (p *Profile) replaceFurtherKeys(keys map[trace.Location]bool) {
+	named := map[string]bool{}
+	for l, isNamed := range keys {
+		if lock := p.lockWith(l.Key); isNamed && lock != "" {
+			keys[l], named[lock] = false, true
+		}
+	}
+	for l := range keys {
+		keys[l] = keys[l] || named[l.Key.Pattern]
+	}
+}
+
+// inferredKeys returns the keys that are seen to keep rivals out. A marker, a quorum and a broken lock do not show
+// that, so a key also qualifies if a worker creates it with NX, creates it with a TTL in a script, or creates it as
+// [mayBeAcquire] describes and later deletes it. So does a key with the pattern of a known lock.
 func inferredKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 	keys := map[trace.Location]bool{}
 	exists := map[trace.Location]bool{}
@@ -41,8 +54,10 @@ func inferredKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 		}
 		worker := t.Events[a.Event].Worker
 		isLeasedByScript := a.Verb.Has(trace.Script) && a.PTTL > 0 && len(a.Tokens) > 0
+		_, isObserved := p.Observed[a.Key.Pattern]
 		switch {
-		case created && (a.Exclusive || isLeasedByScript || p.resemblesLock(a)):
+		case p.lockWith(a.Key) != "":
+		case isObserved, created && (a.Exclusive || isLeasedByScript || p.resemblesLock(a)):
 			keys[a.Location] = true
 		case created && mayBeAcquire(t, i):
 			creator[a.Location] = worker
@@ -50,8 +65,17 @@ func inferredKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 			keys[a.Location] = true
 		}
 	}
-	addScriptedLocks(t, keys)
 	return keys
+}
+
+// lockWith returns the pattern of the observed lock of which a key is a further part, or "".
+func (p *Profile) lockWith(key trace.Key) (pattern string) {
+	for lock, observed := range p.Observed {
+		if slices.Contains(observed.With, key.Pattern) {
+			pattern = max(pattern, lock)
+		}
+	}
+	return pattern
 }
 
 // resemblesLock reports whether an access creates a key with the pattern of a known lock, in a way in which that
@@ -70,61 +94,20 @@ func (p *Profile) isLockAt(l trace.Location) bool {
 // declaredKeys returns the keys that match any of the user's patterns, in which * stands for any
 // text and ? for one character.
 func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
-	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".")
-	var expressions []string
-	for _, pattern := range patterns {
-		expressions = append(expressions, wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(pattern, "?"))))
-	}
-	declared := regexp.MustCompile("(?s)^(?:" + strings.Join(expressions, "|") + ")$")
-	keys := map[trace.Location]bool{}
+	keys, declared := map[trace.Location]bool{}, compilePatterns(patterns)
 	for _, a := range t.Accesses {
 		keys[a.Location] = declared.MatchString(a.Key.Name)
 	}
 	return keys
 }
 
-// addScriptedLocks adds the keys that behave as locks, although a script creates them without a TTL. Queues create
-// such keys too, so the worker that has created the key must delete it: after the same script has failed for another
-// worker, or before a deadline that it has stored. If the key has a time, a rival may remove it first, so it is enough
-// that the worker comes back with its token after the refusal.
-func addScriptedLocks(t *trace.Trace, keys map[trace.Location]bool) {
-	exists := map[trace.Location]bool{}
-	grants := map[trace.Location]*trace.Event{}
-	contested := map[trace.Location]*trace.Event{}
-	deadlines := map[trace.Location]time.Duration{}
-	refused := map[trace.Location]bool{}
-	for i := range t.Accesses {
-		a := &t.Accesses[i]
-		key := a.Location
-		created := !exists[key] && a.Exists()
-		exists[key] = a.Exists()
-		if !a.ByWorker() {
-			continue
-		}
-		e, grant := &t.Events[a.Event], grants[key]
-		mayGrant := e.Got(trace.OK|trace.True) || (len(e.Objects) == 1 && a.Time != 0)
-		storesToken := a.Verb.Has(trace.Script) && len(a.Tokens) > 0
-		if holder := contested[key]; holder != nil && returnsWithToken(e, holder) {
-			keys[key] = true
-		}
-		switch {
-		case created && storesToken && mayGrant:
-			grants[key] = e
-			refused[key], deadlines[key] = false, t.TimeOf(trace.Value{Time: a.Time})
-		case grant == nil:
-		case !a.Exists():
-			hasDeadline := a.At < deadlines[key] && len(grant.Objects) == 1 && grant.Got(trace.OK|trace.True)
-			if (refused[key] || hasDeadline) && e.Worker == grant.Worker {
-				keys[key] = true
-			}
-			grants[key] = nil
-		case e.Worker != grant.Worker && e.Got(trace.False) && e.Shape == grant.Shape:
-			refused[key] = true
-			if hasTime := deadlines[key] > grant.At-stampPrecision; hasTime && len(grant.Objects) == 1 {
-				contested[key] = grant
-			}
-		}
+func compilePatterns(patterns []string) *regexp.Regexp {
+	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".")
+	var expressions []string
+	for _, pattern := range patterns {
+		expressions = append(expressions, wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(pattern, "?"))))
 	}
+	return regexp.MustCompile("(?s)^(?:" + strings.Join(expressions, "|") + ")$")
 }
 
 // mayBeAcquire reports whether an access creates its key as locks are created: as a string, with a TTL that follows at
@@ -145,10 +128,4 @@ func mayBeAcquire(t *trace.Trace, access int) bool {
 		findsFree := other.Verb.Has(trace.Read) && !other.Exists() && a.Time != 0
 		return isOwn && isNear && (findsFree || other.PTTL > 0)
 	})
-}
-
-// returnsWithToken reports whether a request is another operation with the token of a grant, as a release is.
-func returnsWithToken(e, grant *trace.Event) bool {
-	isGrantsToken := func(token trace.Hash) bool { return slices.Contains(grant.Tokens, token) }
-	return e.Shape != grant.Shape && slices.ContainsFunc(e.Tokens, isGrantsToken)
 }

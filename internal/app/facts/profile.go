@@ -23,6 +23,10 @@ type Profile struct {
 	// Locks has the locks in Redis and the claims, by the pattern of their key. Claims has more about the claims.
 	Locks  map[string]Lock
 	Claims map[string]Claim `json:",omitempty"`
+	// Observed has the keys that are seen to keep rivals out, by their pattern.
+	Observed map[string]Observed `json:",omitempty"`
+	// Measured has, by the pattern of a lock, the latest attempt that is known to be too early for a takeover.
+	Measured map[string]Attempt `json:",omitempty"`
 	// Courses has the states that one worker alone gives each kind of key, field or row.
 	Courses map[string][]Course `json:",omitempty"`
 	// Others has the keys that are set like locks but serve another purpose, by their pattern.

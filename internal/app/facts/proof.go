@@ -14,6 +14,8 @@ type Proof struct {
 	// Excludes is true if a refused worker has left out something that the holder does. Proven is true if that
 	// worker has also made none of the writes that the holder makes only under the lock.
 	Excludes, Proven bool
+	// Intruded is true if a refused worker has made such a write.
+	Intruded bool `json:",omitempty"`
 	// Scripted is true if a script has released the key by its token.
 	Scripted bool
 	// Ignored is true if a refused worker has done everything that the holder does.
@@ -113,10 +115,11 @@ func (p *Proof) compare(f *Facts, h *Hold, work, rivalWork map[trace.Hash]int) {
 		}
 	}
 	skips := len(shared) < len(work)
-	intrudes := func(event int) bool { return f.writesOnlyWhileHeld(h, event) }
+	hasIntruded := slices.ContainsFunc(shared, func(event int) bool { return f.writesOnlyWhileHeld(h, event) })
 	p.Ignored = p.Ignored || !skips
 	p.Excludes = p.Excludes || skips
-	p.Proven = p.Proven || (skips && !slices.ContainsFunc(shared, intrudes))
+	p.Proven = p.Proven || (skips && !hasIntruded)
+	p.Intruded = p.Intruded || hasIntruded
 	if !p.Incidental && slices.ContainsFunc(shared, f.leadsToCheckedWork) {
 		p.Bypassed, p.Incidental = true, skips
 	}

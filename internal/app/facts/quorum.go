@@ -245,5 +245,10 @@ func (f *Facts) denies(h *Hold, a *trace.Access) bool {
 	succeeds := f.Events[a.Event].Got(trace.True | trace.OK)
 	seesTTL := a.Verb.Has(trace.TTL) && a.Exists()
 	seesOwnValue := a.At < h.stands || (a.Verb.Has(trace.Read) && slices.Contains(a.Tokens, h.Token))
+	if f.Profile.lockWith(a.Key) == h.Key.Pattern {
+		return !succeeds && !seesOwnValue && !slices.ContainsFunc(f.UsesOf(h.Acquire), func(u Use) bool {
+			return u.Location == a.Location && a.Verb.Has(trace.Read) && slices.Equal(u.Tokens, a.Tokens)
+		})
+	}
 	return a.Key == h.Key && !succeeds && !seesTTL && !seesOwnValue
 }

@@ -29,7 +29,8 @@ func (f *Facts) IsChecked(event int) bool {
 // guardOf returns what a hold guards. A lease that has ended too early is meant to guard everything up to its
 // holder's last request about it.
 func (f *Facts) guardOf(h *Hold) (guard Guard) {
-	if f.IsChecked(h.Acquire) && !f.Events[h.Acquire].IsStartup() {
+	isReleaseChecked := h.Ending == Released && f.IsChecked(h.End)
+	if (f.IsChecked(h.Acquire) || isReleaseChecked) && !f.Events[h.Acquire].IsStartup() {
 		return guardsChecked
 	}
 	until := h.To

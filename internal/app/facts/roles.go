@@ -104,11 +104,12 @@ func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
 	u.several = u.several || f.AnyHold(func(other *Hold) bool {
 		return other.Key.Pattern == h.Key.Pattern && other.Worker != h.Worker
 	})
-	u.exclusive = u.exclusive || withNX
+	_, isObserved := f.Profile.Observed[h.Key.Pattern]
+	u.exclusive = u.exclusive || withNX || isObserved
 	acquire := &f.Events[h.Acquire]
 	u.counts = u.counts || acquire.Does(trace.Increment)
 	countsAsLock := acquire.Does(trace.Increment) && f.LockOf(h).Proven
-	u.conditional = u.conditional || withNX || acquire.Does(trace.Script) || countsAsLock
+	u.conditional = u.conditional || u.exclusive || acquire.Does(trace.Script) || countsAsLock
 }
 
 func (l *Learner) countChanges(f *Facts) {

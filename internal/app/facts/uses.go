@@ -39,7 +39,7 @@ func (u Use) changesKey() bool {
 // Uses returns all uses with their classes: first those of keys, and then the others, each in their order.
 func (f *Facts) Uses() []Use {
 	if f.usesByEvent == nil {
-		f.uses = slices.Concat(usesOfKeys(f.Trace), usesOfTables(f.Trace), f.usesOfFilesAndCalls())
+		f.uses = usesOf(f.Trace)
 		slices.SortStableFunc(f.uses, func(a, b Use) int { return cmp.Compare(a.rank(), b.rank()) })
 		f.usesByEvent = make([][]Use, len(f.Events))
 		for i := range f.uses {
@@ -49,6 +49,11 @@ func (f *Facts) Uses() []Use {
 		}
 	}
 	return f.uses
+}
+
+// usesOf returns the uses of a run without their classes.
+func usesOf(t *trace.Trace) []Use {
+	return slices.Concat(usesOfKeys(t), usesOfTables(t), (&Facts{Trace: t}).usesOfFilesAndCalls())
 }
 
 func (u Use) rank() int { return count(u.Access == nil) * (u.Event + 1) }

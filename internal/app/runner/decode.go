@@ -1,10 +1,12 @@
 package runner
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -21,6 +23,7 @@ type decoder struct {
 	redisVerb   func(command string) trace.Verb
 	lineOutcome func(line string) trace.Outcome
 	times       func(request string) []int64
+	storedTimes func(contents string) []int64
 	tokens      func(request string) []trace.Hash
 	advisory    func(request string) string
 	// key decodes a key name in the form in which a server reports it.
@@ -37,6 +40,7 @@ func newDecoder(redact func(string) string) *decoder {
 		redisVerb:       memoize(wire.RedisVerb),
 		lineOutcome:     memoize(lineOutcome),
 		times:           memoize(timesIn),
+		storedTimes:     memoize(storedTimesIn),
 		tokens:          memoize(tokensIn),
 		advisory:        memoize(wire.AdvisoryArguments),
 		key:             memoize(func(reported string) trace.Key { return decodeKey(reported, redact) }),
@@ -148,6 +152,18 @@ func timesIn(request string) (times []int64) {
 	return times
 }
 
+// storedTimesIn is like [timesIn], but also reads a date. It assumes UTC, and the search measures what the date means.
+func storedTimesIn(contents string) (times []int64) {
+	for _, stamp := range timestamp.FindAllString(contents, -1) {
+		if date, err := time.Parse(time.DateTime, strings.Replace(stamp, "T", " ", 1)); err == nil {
+			times = append(times, date.UnixMilli())
+		} else {
+			times = append(times, unixMilli(stamp))
+		}
+	}
+	return times
+}
+
 // exception matches the line of a stack trace that names the exception, in Python, node, Java and Ruby.
 var exception = regexp.MustCompile(
 	`^(Exception in thread |Uncaught |[\w.$]*(Error|Exception)( \[\w+\])?(:|$))|^\S+:\d+:in .*\(\S*Error\)$`)
@@ -212,9 +228,21 @@ func decodeKey(reported string, redact func(string) string) trace.Key {
 // decodeContents fills in what follows from the values that an access has left in its key.
 func (d *decoder) decodeContents(a *trace.Access, contents string) {
 	if former := d.contents[a.Location]; contents != former {
-		a.Changed, a.Time = true, newTime(d.times(former), d.times(contents))
-		d.contents[a.Location] = contents
+		a.Changed, a.Time = true, newTime(d.storedTimes(former), d.storedTimes(contents))
+		a.State, d.contents[a.Location] = stateOf(contents), contents
 	}
+}
+
+// stateOf returns [trace.Access.State].
+func stateOf(contents string) trace.Hash {
+	values := strings.Fields(variable.ReplaceAllStringFunc(contents, func(part string) string {
+		if part == "0" {
+			return part
+		}
+		return "#"
+	}))
+	slices.Sort(values)
+	return trace.HashOf(fmt.Sprint(values))
 }
 
 // newTime returns the latest time that was added to a list, or 0.

@@ -11,10 +11,14 @@ import (
 
 // formerKinds returns the kinds that earlier releases may have given to a finding.
 func (k *findings) formerKinds(f *finding.Finding) []causes.ID {
-	if f.Message() == "" { // earlier releases reported only broken invariants
-		return nil
+	var kinds []causes.ID
+	if f.Kind() == causes.NeverExpires { // earlier releases recognized fewer locks
+		kinds = append(kinds, causes.NeverRecovers)
 	}
-	kinds := slices.Concat(f.Refuted, causes.Lookup(f.Kind()).FormerKinds)
+	if f.Message() == "" { // the other kinds were given only to broken invariants
+		return kinds
+	}
+	kinds = slices.Concat(kinds, f.Refuted, causes.Lookup(f.Kind()).FormerKinds)
 	if f.Kind() == causes.Race && k.learner.HasExpiringKeys() { // earlier releases mistook such keys for leases
 		kinds = append(kinds, causes.WorkOutlastsLease)
 	}

@@ -80,7 +80,7 @@ type calibration struct {
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
 		c.reportIdlePrograms, c.runFirst, c.runAlone, c.learnRhythm, c.stopAtObstacle, c.excludeUncheckedLeases,
-		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetAtClaims,
+		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.measureLeases, c.meetAtClaims,
 		c.excludeUncheckedLeases, // a claim may show only when workers have competed for it
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
 		c.weighWork, c.weighRefusals, c.judgeCalmRuns,

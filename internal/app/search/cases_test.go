@@ -172,6 +172,10 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 		s.LockKeys = append(s.LockKeys, key)
 		return nil
 	})
+	flags.Func("data-key", "", func(key string) error {
+		s.DataKeys = append(s.DataKeys, key)
+		return nil
+	})
 	flags.Func("program", "the name of one program, and perhaps its replicas", func(text string) error {
 		name, count, _ := strings.Cut(text, ":")
 		program := options.Program{Command: []string{name}}

@@ -57,6 +57,7 @@ const (
 	UndecidedRun    judge.Reason = "undecided-run"
 	NothingCompared judge.Reason = "nothing-compared"
 	UnclearKey      judge.Reason = "unclear-key"
+	UnexplainedLock judge.Reason = "unexplained-lock"
 )
 
 // The reasons why a search has left something untested.
@@ -154,8 +155,7 @@ var wording = map[judge.Reason]string{
 		"handler; %s",
 	UnrecognizedLock: "no worker took a lock: the workers wrote to Redis, but used no key as a lock, " +
 		"and did not compete for data that an invariant reads. " +
-		"holdfast recognizes a key that is set with NX, granted by a script, or set and deleted by one worker. " +
-		"Name any other with --lock-key, state an invariant, or see docs/how-to/your-own-lock.md",
+		"Name the lock with --lock-key, state an invariant, or see docs/reference/application-keys.md",
 	IgnoredLock: "no key kept a worker out: each went on in the same way, whether or not another had set it. " +
 		"Either the program has no lock, or it ignores it. " +
 		"State an invariant with --check or --once, or name the lock with --lock-key",
@@ -163,6 +163,8 @@ var wording = map[judge.Reason]string{
 		"Make at least two workers compete for the same item. If data is taken for a lock, name it with --data-key",
 	UnclearKey: "holders write %s only together with their lock, so it may be their work or a part of the lock. " +
 		"If it is data, name it with --data-key. Or state what must hold with --check",
+	UnexplainedLock: "the workers keep each other out with %s, but holdfast cannot tell who holds that lock, or for " +
+		"how long. To test it as data, without the faults that outlast a lease, name it with --data-key",
 	NoFaults: "no fault was injected, because the first workers made no request before they ended. " +
 		"If --for is set, make it longer",
 	FaultsMissed: "%d of %d faults were never injected, because the workers did not make the requests " +

@@ -142,6 +142,8 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 		return e.doubt
 	case len(p.LockKeys) > 0 && len(p.profile.Locks) == 0:
 		return because(LockKeyUnmatched)
+	case len(p.learner.UnexplainedLocks()) > 0:
+		return because(UnexplainedLock, strings.Join(p.learner.UnexplainedLocks(), ", "))
 	case lacksLock && p.wroteKeys:
 		return because(UnrecognizedLock)
 	case lacksLock:

@@ -75,6 +75,8 @@ type Access struct {
 	PTTL int64
 	// Changed is true if the command has changed the values or scores in a small key.
 	Changed bool `json:",omitempty"`
+	// State covers the values in a small key after such a change, without their tokens, times and counts above 0.
+	State Hash `json:",omitempty"`
 	// Time is the latest time of day that the command has stored in a small key, in Unix milliseconds, or 0.
 	Time int64 `json:",omitempty"`
 	// Exclusive is true if the command sets a key only if it does not exist.

@@ -140,6 +140,9 @@ func describeKeys(l *facts.Learner) []string {
 	if len(others) > 0 {
 		lines = append(lines, "other keys: "+strings.Join(others, ", "))
 	}
+	if names := l.UnexplainedLocks(); len(names) > 0 {
+		lines = append(lines, "unexplained: "+strings.Join(names, ", "))
+	}
 	return lines
 }
 

@@ -1,0 +1,344 @@
+package facts
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A lock is what keeps rivals out, however it is stored. The runs without faults show that:
+//
+//	w1  asks, changes X   works   changes X again
+//	w2                    asks, and does not work
+//	w3                                              asks, changes X   works
+//
+// The rival w2 makes X a candidate. The later worker w3 tells a lock from a marker or an empty stock, which would keep
+// it out too. So the second change of w1 is a release, whatever it leaves in X.
+
+// exclusion is what the runs show about the keys with one pattern, or about a table or a file.
+type exclusion struct {
+	// first is the first use by which a worker has changed the object.
+	first Use
+	// refuses is true if a rival was kept out after a change, and renews if that change and the next were renewals.
+	refuses, renews bool
+	// isFree has the [signatures] of the changes. It is true for those that have always made way for the next worker.
+	isFree map[trace.Hash]bool
+	// acquires has the first of the signatures of each acquire.
+	acquires []trace.Hash
+	// isShared is true if workers that come together all get in, and the key does not tell them apart.
+	isShared bool
+	// leavesRecord is true if the tokens in the key do not show a release.
+	leavesRecord bool
+	// requests has the requests that use the object, and whether they change it.
+	requests map[*trace.Event]bool
+}
+
+func (x *exclusion) isLock() bool { return x.refuses && (x.renews || len(x.releases()) > 0) }
+
+func (x *exclusion) releases() []trace.Hash {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(x.isFree)), func(h trace.Hash) bool { return !x.isFree[h] })
+}
+
+// signatures identify a change in other runs: by its request, and by the state in which it leaves a key.
+func signatures(t *trace.Trace, u Use) []trace.Hash {
+	request := t.Events[u.Event].Shape
+	if u.Access == nil {
+		return []trace.Hash{request, request}
+	}
+	isAhead := t.TimeOf(trace.Value{Time: u.Time}) > u.At+trace.BriefPause
+	lease := trace.HashOf(fmt.Sprint(u.Exists(), u.PTTL > 0, u.Time != 0, isAhead))
+	state := u.State
+	if state == 0 && u.Exists() { // the server has not reported the contents
+		state = request
+	}
+	return []trace.Hash{request + lease, state + lease}
+}
+
+// leavesRecord reports whether a change leaves more in its key than the tokens of other holders.
+func (u Use) leavesRecord() bool {
+	removed, added := difference(u.before.Tokens, u.Tokens)
+	onlyLeaves := len(removed) > 0 && len(added) == 0 && len(u.Tokens) > 0
+	return u.Exists() && !onlyLeaves && !u.Verb.Has(trace.Increment)
+}
+
+func (u Use) changes() bool {
+	if u.Access == nil {
+		return u.Writes && u.Commit >= 0
+	}
+	return u.changesKey() && !u.Verb.Has(trace.Read)
+}
+
+// isTaken reports whether a use takes an element out of a key, as from a queue. Any worker may do that.
+func (u Use) isTaken() bool { return u.Access != nil && u.Verb.Has(trace.Take) }
+
+// learnExclusions returns what the runs show about each object, by its pattern.
+func learnExclusions(runs []*trace.Trace) map[string]*exclusion {
+	all := map[string]*exclusion{}
+	for _, t := range runs {
+		var objects []trace.Location
+		uses := map[trace.Location][]Use{}
+		for _, u := range usesOf(t) {
+			if object := u.object(); t.Events[u.Event].Worker <= t.Workers && !object.Key.IsZero() {
+				if uses[object] == nil {
+					objects = append(objects, object)
+				}
+				uses[object] = append(uses[object], u)
+			}
+		}
+		for _, object := range objects {
+			first := slices.IndexFunc(uses[object], Use.changes)
+			if first < 0 || slices.ContainsFunc(uses[object], Use.isTaken) {
+				continue
+			}
+			pattern := object.Key.Pattern
+			if all[pattern] == nil {
+				all[pattern] = &exclusion{isFree: map[trace.Hash]bool{}, requests: map[*trace.Event]bool{}}
+				all[pattern].first = uses[object][first]
+			}
+			x := all[pattern]
+			for _, u := range uses[object] {
+				request := &t.Events[u.Event]
+				x.requests[request] = x.requests[request] || u.changes()
+			}
+			x.add(newContest(t, uses[object], x.isFree))
+		}
+	}
+	return all
+}
+
+// add adds the changes of one object. A change is a release if it is its worker's last, and keeps nobody out.
+func (x *exclusion) add(c *contest) {
+	for i, change := range c.changes {
+		own := slices.IndexFunc(c.changes[i+1:], func(next Use) bool { return c.worker(next) == c.worker(change) })
+		goesOn := own == 0 && !c.acquires(c.changes[i+1])
+		refuses := c.refusesAfter(i)
+		isRenewal := goesOn && !c.acquires(change) && c.form(change) == c.form(c.changes[i+1])
+		x.refuses, x.renews = x.refuses || refuses, x.renews || (refuses && isRenewal)
+		if c.acquires(change) {
+			addStep(&x.acquires, c.form(change))
+			x.isShared = x.isShared || (own > 0 && c.joins(c.changes[i+1], change))
+		}
+		isHeld := c.acquires(change) || goesOn || refuses
+		if wasCutShort := c.Exit(c.worker(change)).Stopped && own < 0; wasCutShort && !isHeld {
+			continue
+		}
+		for _, signature := range signatures(c.Trace, change) {
+			wasFree, isKnown := x.isFree[signature]
+			x.isFree[signature] = !isHeld && (wasFree || !isKnown)
+		}
+		x.leavesRecord = x.leavesRecord || (!isHeld && change.Access != nil && change.leavesRecord())
+	}
+}
+
+// contest is the use of one object in one run.
+type contest struct {
+	*trace.Trace
+	// changes are the uses that change the object, and refusals the attempts that do not lead to the work.
+	changes, refusals []Use
+	// acquiring has the form of each worker's first change.
+	acquiring map[trace.Hash]bool
+}
+
+// newContest needs the releases that earlier runs have shown, because a worker may begin with one by mistake.
+func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest {
+	c := &contest{Trace: t, acquiring: map[trace.Hash]bool{}}
+	isOnObject := map[int]bool{}
+	for _, u := range uses {
+		isOnObject[u.Event] = true
+		if u.changes() {
+			c.changes = append(c.changes, u)
+		}
+	}
+	attempts, work, hasAcquired := map[trace.Hash]bool{}, map[trace.Hash]bool{}, map[int]bool{}
+	for _, acquire := range c.changes {
+		if hasAcquired[c.worker(acquire)] || isFree[signatures(t, acquire)[1]] {
+			continue
+		}
+		hasAcquired[c.worker(acquire)], c.acquiring[c.form(acquire)] = true, true
+		for _, u := range uses {
+			isPrompt := t.Events[acquire.Event].At-t.Events[u.Event].End() <= trace.NoticeableDelay
+			if c.worker(u) == c.worker(acquire) && u.Event <= acquire.Event && isPrompt {
+				attempts[stepAt(t, u.Event)], attempts[t.Events[u.Event].Site] = true, true
+			}
+		}
+		if i := c.firstWork(acquire.Event, isOnObject); i >= 0 {
+			work[stepAt(t, i)] = true
+		}
+	}
+	hasAsked := map[int]bool{}
+	for _, u := range uses {
+		// If the arguments of an acquire vary in a way that its shape does not hide, only its site identifies it.
+		isLikeAcquire := len(c.acquiring) > 1 && !hasAsked[c.worker(u)] && attempts[t.Events[u.Event].Site]
+		isAttempt := attempts[stepAt(t, u.Event)] || isLikeAcquire
+		hasAsked[c.worker(u)] = true
+		isGranted := u.changes() && c.acquires(u)
+		if len(work) > 0 && isAttempt && !isGranted && !c.goesOnTo(work, u.Event) {
+			c.refusals = append(c.refusals, u)
+		}
+	}
+	return c
+}
+
+func (c *contest) worker(u Use) int      { return c.Events[u.Event].Worker }
+func (c *contest) form(u Use) trace.Hash { return signatures(c.Trace, u)[0] }
+func (c *contest) acquires(u Use) bool   { return c.acquiring[c.form(u)] }
+
+// joins reports whether a second worker acquires a key right after the first, without harm and without a new token.
+func (c *contest) joins(second, first Use) bool {
+	isAlike := second.Access != nil && c.acquires(second) && slices.Equal(second.Tokens, first.Tokens)
+	return isAlike && second.At-first.At <= trace.NoticeableDelay && !c.IsBroken()
+}
+
+// following yields the later events of the thread that has made a request. A line of output may be of any thread.
+func (c *contest) following(request int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		first := &c.Events[request]
+		for i := request + 1; i < min(len(c.Events), request+trace.MaxLookback); i++ {
+			e := &c.Events[i]
+			isOwn := e.Worker == first.Worker && (e.Thread == first.Thread || e.Kind == trace.Output)
+			if isOwn && !e.Got(trace.NoScript) && !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+// firstWork returns a worker's next request about another object, or else its next line. Without either, only its next
+// request about the same object shows that it has got in. It is -1 if there is none.
+func (c *contest) firstWork(acquire int, isOnObject map[int]bool) int {
+	line, own := -1, -1
+	for i := range c.following(acquire) {
+		switch e := &c.Events[i]; {
+		case e.IsRequest() && !isOnObject[i] && (len(e.Objects) > 0 || e.Kind.IsCall()):
+			return i
+		case e.Kind == trace.Output && line < 0:
+			line = i
+		case isOnObject[i] && own < 0 && stepAt(c.Trace, i) != stepAt(c.Trace, acquire):
+			own = i
+		}
+	}
+	if line < 0 {
+		return own
+	}
+	return line
+}
+
+// goesOnTo reports whether a worker makes any of some steps before it repeats an attempt. It may have been about to,
+// if the run has stopped it.
+func (c *contest) goesOnTo(steps map[trace.Hash]bool, attempt int) bool {
+	for i := range c.following(attempt) {
+		if step := stepAt(c.Trace, i); steps[step] || c.Events[i].Site == c.Events[attempt].Site {
+			return steps[step]
+		}
+	}
+	exit := c.Exit(c.Events[attempt].Worker)
+	return exit.Stopped && exit.At-c.Events[attempt].End() <= trace.BriefPause
+}
+
+// refusesAfter reports whether a rival is refused after a change, and before the next one.
+func (c *contest) refusesAfter(from int) bool {
+	to := from + 1
+	return slices.ContainsFunc(c.refusals, func(u Use) bool {
+		isLater := u.order(c.changes[from]) > 0 && c.worker(u) != c.worker(c.changes[from])
+		if to == len(c.changes) {
+			return isLater
+		}
+		// A rival that finds the object free may yet lose the race for it.
+		next := c.changes[to]
+		losesRace := c.acquires(next) && c.Events[next.Event].At-c.Events[u.Event].At <= trace.NoticeableDelay
+		return isLater && u.order(next) < 0 && !losesRace
+	})
+}
+
+// order compares the times at which two uses of one object take effect.
+func (u Use) order(other Use) int {
+	if u.Access == nil {
+		return cmp.Compare(u.Event, other.Event)
+	}
+	return cmp.Or(cmp.Compare(u.At, other.At), cmp.Compare(u.Event, other.Event))
+}
+
+// object returns the key, table or file of a use. It is zero for a call.
+func (u Use) object() trace.Location {
+	switch {
+	case u.Access != nil:
+		return u.Location
+	case u.Table != "":
+		return trace.Location{Key: tableKey(u.Table)}
+	}
+	return trace.Location{Key: trace.Key{Name: u.File, Pattern: u.File}}
+}
+
+// Observed describes a key that is seen to keep rivals out.
+type Observed struct {
+	// Acquires and Releases have the [signatures] of those changes. Only a release that leaves a record is listed.
+	Acquires, Releases []trace.Hash
+	// With has the patterns of the keys that change only with this one, as an owner does with its deadline.
+	With []string `json:",omitempty"`
+}
+
+// observedLocks returns the keys that keep rivals out, by their pattern. Of several keys that change together it takes
+// the one that changes most often, because that has the renewals, or else one with a time.
+func observedLocks(all map[string]*exclusion) map[string]Observed {
+	patterns := slices.Sorted(maps.Keys(all))
+	patterns = slices.DeleteFunc(patterns, func(pattern string) bool { return all[pattern].first.Access == nil })
+	slices.SortStableFunc(patterns, func(a, b string) int { return all[b].rank() - all[a].rank() })
+	locks, isTaken := map[string]Observed{}, map[string]bool{}
+	for _, pattern := range patterns {
+		x := all[pattern]
+		if !x.isLock() || isTaken[pattern] {
+			continue
+		}
+		var lock Observed
+		if !x.isShared {
+			lock.Acquires = slices.Sorted(slices.Values(x.acquires))
+		}
+		if x.leavesRecord && !x.isShared {
+			lock.Releases = x.releases()
+		}
+		for _, other := range slices.Sorted(slices.Values(patterns)) {
+			if other != pattern && all[other].accompanies(x) {
+				lock.With, isTaken[other] = append(lock.With, other), true
+			}
+		}
+		locks[pattern] = lock
+	}
+	return locks
+}
+
+func (x *exclusion) rank() (rank int) {
+	for _, changes := range x.requests {
+		rank += 2 * count(changes)
+	}
+	return rank + count(x.first.Time != 0)
+}
+
+// accompanies reports whether a key is first changed by the acquire of a lock, and is never changed without that lock.
+func (x *exclusion) accompanies(lock *exclusion) bool {
+	for request, changes := range x.requests {
+		if _, usesLock := lock.requests[request]; changes && !usesLock {
+			return false
+		}
+	}
+	return x.first.At == lock.first.At && x.first.Event == lock.first.Event
+}
+
+// UnexplainedLocks names the tables and files that keep rivals out, if the program has no recognized lock.
+func (l *Learner) UnexplainedLocks() (names []string) {
+	if l.profile.HasLikelyLock() || l.UsesDatabaseLock() {
+		return nil
+	}
+	isData := compilePatterns(l.profile.DataKeys)
+	for _, x := range l.exclusions {
+		name := cmp.Or(x.first.Table, path.Base(x.first.File))
+		if x.first.Access == nil && x.isLock() && !isData.MatchString(name) {
+			names = append(names, name)
+		}
+	}
+	return slices.Sorted(slices.Values(names))
+}

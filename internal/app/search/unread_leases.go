@@ -1,0 +1,59 @@
+package search
+
+import (
+	"math"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// measureLeases finds the length of each lease that the requests do not show.
+func (c *calibration) measureLeases() (result, error) {
+	if c.Workers == 1 || c.planner.workload().passesWorkOn { // see [calibration.measureRedelivery]
+		return result{}, nil
+	}
+	run := c.planner.firstPoint(c.alone)
+	for _, h := range run.UnreadLeases() {
+		if err := c.measureLease(run.at(run.EndOfAcquire(h)), h); err != nil {
+			return result{}, err
+		}
+	}
+	return result{}, nil
+}
+
+// measureLease crashes a holder at a point, and bisects the time at which a rival gets in at its first attempt. The
+// lease is the latest time that is known to be too early, so that no takeover after it is blamed on the rival.
+func (c *calibration) measureLease(p point, h *facts.Hold) error {
+	// maxRatio leaves the end of the lease within the margin of [afterLease].
+	const maxLease, maxRatio, maxRuns = 12 * time.Hour, 1.03, 11
+	refused, granted := facts.Attempt{Age: trace.BriefPause}, facts.Attempt{}
+	age := maxLease
+	for range maxRuns {
+		start := (h.From + age - p.Events[h.Acquire].At).Round(time.Millisecond)
+		stop := (start + h.From).Round(time.Second) + 2*time.Second
+		late := plan.Plan{Starts: plan.Staggered(2, start, 0), Stop: stop}
+		o, err := c.experiment(Job{Plan: late.WithFaults(p.fault(plan.Crash)), Exact: true})
+		if err != nil || o.provesNothing() {
+			return err
+		}
+		attempt, ok := o.facts.Stored().FirstAttempt(h.Key.Pattern)
+		if attempt.Succeeds {
+			granted = attempt
+		} else {
+			refused = attempt
+		}
+		if !ok || !granted.Succeeds {
+			return nil
+		}
+		if float64(granted.Age) <= maxRatio*float64(refused.Age) {
+			break
+		}
+		age = time.Duration(math.Sqrt(float64(refused.Age) * float64(granted.Age)))
+	}
+	if refused.Age > trace.BriefPause {
+		c.learner.SetLease(h.Key.Pattern, refused)
+	}
+	return nil
+}
