@@ -135,6 +135,9 @@ func TestConnectionToAnUnnamedServer(t *testing.T) {
 			if r.ExitCode != c.code || whyUnknown(r) != c.unknown || !strings.Contains(text, c.address) {
 				t.Errorf("exit code %d, reason %q:\n%s", r.ExitCode, whyUnknown(r), text)
 			}
+			if c.unknown == search.InconclusiveRun && !strings.Contains(text, "w1  connects to "+c.address) {
+				t.Errorf("no step shows the connection:\n%s", text)
+			}
 		})
 	}
 }

@@ -138,5 +138,8 @@ func (c *Client) Refused(address string) {
 	if c.Worker == 0 {
 		role = c.CommandName()
 	}
+	if c.isWorker() && !c.Inconclusive() {
+		c.run.record(note(c.Worker, trace.Connect, "connects to "+c.normalize(address)+", which is refused"))
+	}
 	c.Unknown(fmt.Sprintf("%s connects to %s, which was refused. %s", role, address, c.AdviceFor(address)))
 }

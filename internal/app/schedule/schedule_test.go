@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -23,6 +24,28 @@ func TestTimelineOfAServiceBeginsWithARequest(t *testing.T) {
 	steps := withoutCause(recorded).Timeline()
 	if len(steps) != 2 || steps[0].What != "receives POST /" {
 		t.Errorf("the timeline is %+v", steps)
+	}
+}
+
+func TestALongScheduleKeepsARefusedConnection(t *testing.T) {
+	recorded := &trace.Trace{Exits: []trace.Exit{{}}}
+	for i := range 100 {
+		id := trace.Hash(i + 1)
+		recorded.Events = append(recorded.Events, trace.Event{
+			Caller: w1, Kind: trace.Redis, Request: i + 1,
+			Hashes: trace.Hashes{Content: id, Repeat: id}, Shown: fmt.Sprint("SET ", i),
+		})
+	}
+	refusal := trace.Event{Caller: w1, Kind: trace.Note, Op: trace.Op{Verb: trace.Connect}, Shown: "connects"}
+	recorded.Events[50] = refusal
+	page := withoutCause(recorded)
+	page.KeepsUnrelated = true
+	var got []string
+	for _, step := range page.Schedule() {
+		got = append(got, step.What)
+	}
+	if len(got) >= len(recorded.Events) || !slices.Contains(got, "connects") {
+		t.Errorf("got the steps %q, want a selection that has the connection", got)
 	}
 }
 

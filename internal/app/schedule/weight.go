@@ -17,7 +17,7 @@ const (
 func (r Run) weigh(event int) weight {
 	e := &r.Events[event]
 	switch {
-	case event == r.LastFault().Event, e.Does(trace.Inject | trace.Elect | trace.Intervene):
+	case event == r.LastFault().Event, e.Does(trace.Inject | trace.Elect | trace.Intervene | trace.Connect):
 		return essential
 	case e.Does(trace.Start) && r.IsRestart(e.Worker):
 		return essential

@@ -66,6 +66,8 @@ const (
 
 	Compare // is a command of Redis that compares a value before it writes, as DELEX with IFEQ does
 	SetAll  // sets all of its keys or none, as MSETNX does
+
+	Connect // notes a refused connection that leaves the run without a verdict
 )
 
 // Has reports whether the set has any of these verbs.
