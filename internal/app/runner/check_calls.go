@@ -74,6 +74,17 @@ func (c *Client) noteTrouble(what string) {
 	c.run.locked(func() { c.log.trouble = cmp.Or(c.log.trouble, what) })
 }
 
+// noteStatus notes the status of a response to the command. A 503 is an answer that the handler has chosen, as when it
+// finds its lock taken.
+func (c *Client) noteStatus(status int) {
+	c.run.mu.Lock()
+	defer c.run.mu.Unlock()
+	c.log.hasMetError = c.log.hasMetError || status >= http.StatusInternalServerError
+	if status >= http.StatusInternalServerError && status != http.StatusServiceUnavailable {
+		c.log.crash = cmp.Or(c.log.crash, fmt.Sprint("responds ", status))
+	}
+}
+
 // observeCall notes the server errors that the preparation or the check gets, and the requests without a response.
 func observeCall(sender, server *loopback) {
 	c := sender.client
@@ -88,9 +99,8 @@ func observeCall(sender, server *loopback) {
 		mu.Lock()
 		defer mu.Unlock()
 		for _, reply := range decoder.Replies(b) {
-			if status, _ := strconv.Atoi(reply.Text); status >= http.StatusInternalServerError {
-				c.noteTrouble("responds " + reply.Text)
-			}
+			status, _ := strconv.Atoi(reply.Text) // any other text is no error
+			c.noteStatus(status)
 		}
 		isOpen = false
 	}
@@ -129,10 +139,16 @@ func (r *run) runCheck() (_ commandResult, firstAccess int, ok bool) {
 	if check.client.isUnanswered.Load() {
 		check.trouble = cmp.Or(check.trouble, "does not respond")
 	}
-	wasKept := servers[0].thawed != nil
+	// If a handler crashes without a fault and without rivals, the check does not work. In any other run, the state
+	// that the workers have left is to blame. A check that passes has then seen nothing, but a failure stands.
+	isLoneRun := r.Calm && r.Workers <= len(r.Team(r.Workers+1))
+	if isLoneRun || check.status == 0 {
+		check.trouble = cmp.Or(check.trouble, check.crash)
+	}
+	wasKept, hasFailed := servers[0].thawed != nil, check.trouble != "" || check.hasMetError || r.Unknown != ""
 	switch {
 	case r.restart.Load():
-	case wasKept && !r.Calm && (check.trouble != "" || r.Unknown != ""): // a fault may have left it broken connections
+	case wasKept && !r.Calm && hasFailed: // a fault may have left it broken connections
 		r.setting.restartsForCheck, r.Unknown = true, "the run is restarted"
 		r.restart.Store(true)
 	case r.Unknown != "":

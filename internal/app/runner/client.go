@@ -75,6 +75,9 @@ type commandLog struct {
 	written []string
 	// trouble is how a server has failed the actor, or "".
 	trouble string
+	// hasMetError is true after any server error, and crash describes the first one that is no 503.
+	hasMetError bool
+	crash       string
 }
 
 // commandNumber is the client number in the simulated world of the setup, the check and the request
