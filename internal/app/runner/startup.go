@@ -141,6 +141,9 @@ func (r *run) endStartup() {
 	for i := range r.Accesses {
 		r.Accesses[i].At -= took
 	}
+	for i := range r.Refusals {
+		r.Refusals[i].Shift(-took)
+	}
 	for key := range r.deadlines {
 		r.deadlines[key] -= took
 	}

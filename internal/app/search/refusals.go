@@ -139,13 +139,24 @@ func isInBackground(f *facts.Facts, r trace.Refusal) bool {
 	return !f.AnyHold(func(h *facts.Hold) bool { return h.Worker == r.Worker && h.From <= latest })
 }
 
+// isIdleBroker reports whether a worker has tried a broker only while it started: before it received a request, or if
+// it gets none, before its first write. A job that takes no lock may have looked for one in the broker.
+func isIdleBroker(f *facts.Facts, r trace.Refusal) bool {
+	work := f.Find(func(e *trace.Event) bool { return e.Worker == r.Worker && e.Kind == trace.Received })
+	if work < 0 && f.TakesLock() {
+		work = f.Find(func(e *trace.Event) bool { return e.Worker == r.Worker && changesData(e) })
+	}
+	return r.Role == trace.Broker && (r.Last < 0 || (work >= 0 && r.Last < f.Events[work].At))
+}
+
 // excuseByRefusal ends the search without a verdict if a refused connection may be the cause of a failure.
 func (c *confirmer) excuseByRefusal(f *finding.Finding, o *outcome) error {
 	if f == nil || !c.found.counts(f) {
 		return nil
 	}
 	mayBeCause := func(r trace.Refusal) bool {
-		return isUnderLock(o.facts, r) || lacksGuard(o) && !isInBackground(o.facts, r)
+		mayHaveGuard := lacksGuard(o) && !isInBackground(o.facts, r)
+		return !isIdleBroker(o.facts, r) && (isUnderLock(o.facts, r) || mayHaveGuard)
 	}
 	r, ok := firstRefusal(o.Trace, mayBeCause)
 	if !ok {

@@ -47,5 +47,13 @@ func (r *Refusal) Repeat(at time.Duration, events []Event) {
 	}
 }
 
+// Shift moves the times of all attempts.
+func (r *Refusal) Shift(by time.Duration) {
+	r.First, r.Last = r.First+by, r.Last+by
+	for i := range r.Prompted {
+		r.Prompted[i] += by
+	}
+}
+
 // Attempts returns the times of the attempts that may be a part of the worker's work.
 func (r *Refusal) Attempts() []time.Duration { return append([]time.Duration{r.First}, r.Prompted...) }

@@ -229,8 +229,10 @@ func (r *reader) refuse(s step, address string) {
 	if i := slices.IndexFunc(r.Refusals, isSame); i >= 0 {
 		r.Refusals[i].Repeat(s.at, r.Events)
 	} else {
+		protocol := wire.UnsupportedAt(address)
 		r.Refusals = append(r.Refusals, trace.Refusal{
-			Worker: s.worker, Address: address, First: s.at, Last: s.at, Protocol: wire.UnsupportedAt(address),
+			Worker: s.worker, Address: address, First: s.at, Last: s.at,
+			Protocol: protocol, Role: wire.RoleOf(protocol),
 		})
 	}
 }
