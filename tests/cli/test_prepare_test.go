@@ -76,6 +76,24 @@ func TestPrepareWithSeveralPrograms(t *testing.T) {
 	search("fixed").want(t, reports.ExitExpected)
 }
 
+// The plans crash the holder after its second request, which is the SET of its lock.
+func TestAProbeLogsInAgain(t *testing.T) {
+	for _, plan := range []string{"0s/1m/w1/crash/2/0s", "0s/1m/w1/crash/2/0s/probe/24h2m"} {
+		testMembers(t, "stuck", nil, "--plan", plan).
+			want(t, reports.ExitViolation, "never-expires", "--prepare runs again")
+	}
+}
+
+func TestABrokerAtTheStartChangesNoFinding(t *testing.T) {
+	testMembers(t, "broker", nil, "--plan", "0s/1m/w1/crash/2/0s").want(t, reports.ExitViolation, "never-expires")
+}
+
+func TestTheVerdictOfACheckStandsAfterA503(t *testing.T) {
+	const crash = "--plan=0s/1m/w1/crash/2/0s"
+	testMembers(t, "stuck", nil, "--check", "curl -fsS localhost:$PORT/idle", crash).
+		want(t, reports.ExitViolation, "error: 503")
+}
+
 func TestCallsThatFail(t *testing.T) {
 	for _, c := range []struct {
 		flag, command string

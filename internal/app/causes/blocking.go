@@ -20,7 +20,13 @@ func refusesProbe(f *facts.Facts) *Evidence {
 		return nil
 	}
 	probes := "a worker that started an hour later"
-	if n := len(f.Exits) - f.Workers; n > 1 {
+	refused := map[int]bool{} // a probe whose login has expired has not asked
+	for _, i := range f.Refused {
+		if worker := f.Events[i].Worker; worker > f.Workers {
+			refused[worker] = true
+		}
+	}
+	if n := len(refused); n > 1 {
 		probes = fmt.Sprintf("%d workers that started an hour or more later", n)
 	}
 	return at(h.Acquire, "w%d left %s without a TTL, and %s could not get it.", h.Worker, h.Key, probes)

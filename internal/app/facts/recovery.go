@@ -112,6 +112,8 @@ func (p *Progress) add(e *trace.Event) {
 // the last item of a stock, is no part of it.
 type Goal struct {
 	Progress
+	// LogsIn is true if the probes get so far only with [trace.Experiment.LogsIn].
+	LogsIn bool
 	// known has the writes of either probe.
 	known map[trace.Hash]bool
 	// steps are the events of the first probe, and team has its workers.
@@ -125,7 +127,7 @@ type Goal struct {
 // GoalOf returns the goal that a run with probes and without faults sets.
 func GoalOf(t *trace.Trace) *Goal {
 	first, second := ProgressOf(t, t.Workers+1, 0), ProgressOf(t, t.NextProbe(t.Workers+1), 0)
-	g := &Goal{Progress: first, known: maps.Clone(first.Writes)}
+	g := &Goal{Progress: first, LogsIn: t.Experiment.LogsIn, known: maps.Clone(first.Writes)}
 	g.effort, g.pending = effortOf(t, t.Workers+1), pendingAtProbe(t)
 	maps.Copy(g.known, second.Writes)
 	g.Succeeds = first.Succeeds && second.Succeeds

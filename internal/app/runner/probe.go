@@ -63,6 +63,10 @@ func (r *run) probeRecovery() {
 	starts, duration := probeTimes(r.plan, r.setting)
 	for i, start := range starts {
 		r.refill(start - commandTimeout)
+		if r.Experiment.LogsIn {
+			_, lock := r.leftBehind()
+			start = r.logIn(start, lock.Objects...)
+		}
 		if i == 0 {
 			r.runProbe(start, duration, 1)
 		} else {
@@ -78,14 +82,18 @@ func (r *run) probeLeftBehind() {
 	if acquire < 0 {
 		return
 	}
-	r.locked(func() { r.Probe = trace.Probe{Worker: len(r.clients) + 1, Acquire: acquire} })
+	probe := len(r.workers()) + 1
+	r.locked(func() { r.Probe = trace.Probe{Worker: probe, Acquire: acquire} })
 	isStillHeld := func() bool {
 		held, _ := r.leftBehind()
 		return held == acquire
 	}
-	start := r.now() + time.Hour
+	start, duration := r.now()+time.Hour, r.setting.Duration+10*time.Second
 	r.refill(start-commandTimeout, lock.Objects...)
-	r.probeWhileDataChanges(start, r.setting.Duration+10*time.Second, lock.Worker, isStillHeld)
+	r.probeWhileDataChanges(start, duration, lock.Worker, isStillHeld)
+	if r.app.Prepare != nil && !r.hasAsked(probe, lock) && isStillHeld() {
+		r.probeWhileDataChanges(r.logIn(r.now(), lock.Objects...), duration, lock.Worker, isStillHeld)
+	}
 }
 
 // probeWhileDataChanges runs a probe that gets the request command of a worker. A program may count its refusals, and
@@ -113,12 +121,11 @@ func (r *run) probeWhileDataChanges(start, duration time.Duration, like int, isN
 // mayMakeProgress reports whether a probe has asked for a lock and has changed data, and the run has room for
 // another probe.
 func (r *run) mayMakeProgress(probe int, lock trace.Event, before map[keyID]string) bool {
-	after := r.contents()
+	after, asks := r.contents(), r.hasAsked(probe, lock)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	hasRoom := probe < r.Workers+maxProbes && r.fitsProbe() && len(r.Events) < trace.MaxEvents/2
 	isLock := func(name string) bool { return slices.Contains(lock.Objects, name) }
-	asks := r.Any(func(e *trace.Event) bool { return e.Worker >= probe && slices.ContainsFunc(e.Objects, isLock) })
 	writesElsewhere := r.Any(func(e *trace.Event) bool { return e.Worker >= probe && e.Write && e.Kind != trace.Redis })
 	// A key that has only expired is no change.
 	maps.DeleteFunc(before, func(id keyID, _ string) bool { return after[id] == "" && !isLock(id.name) })

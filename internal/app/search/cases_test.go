@@ -166,6 +166,8 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 		return nil
 	})
 	flags.StringVar(&s.Check, "check", "", "")
+	flags.StringVar(&s.FailOn, "fail-on", "", "")
+	flags.StringVar(&s.Prepare, "prepare", "", "")
 	flags.StringVar(&s.Once, "once", "", "")
 	flags.StringVar(&s.Deployment.Server, "server", "", "")
 	flags.Func("lock-key", "", func(key string) error {
@@ -285,7 +287,7 @@ func describeJob(j search.Job) string {
 		{len(j.Experiment.Leases)+len(j.Experiment.Markers) > 0, "without expiry"},
 		{j.Experiment.Omitted != 0, "without fault"},
 		{j.Experiment.Reverses(), "reversed"}, {j.Experiment.BriefProbe, "briefly"},
-		{j.Experiment.Rerun > 0, "twice"},
+		{j.Experiment.Rerun > 0, "twice"}, {j.Experiment.LogsIn, "after a login"},
 		{j.Experiment.IsSerial, "serially"}, {len(j.Experiment.Deletes) > 0, "without delete"},
 	} {
 		if mark.applies {

@@ -153,9 +153,11 @@ func (x *executor) compare(t *trace.Trace) *trace.Trace {
 func (x *executor) execute(j Job) (*outcome, error) {
 	j.Plan = x.program.planner.castCalm(j.Plan)
 	if j.Plan.Probe > 0 && !j.Plan.IsCalm() {
-		if _, err := x.goal(j.Plan); err != nil {
+		goal, err := x.goal(j.Plan)
+		if err != nil {
 			return nil, err
 		}
+		j.Experiment.LogsIn = goal != nil && goal.LogsIn
 	}
 	t := x.program.log.take(j)
 	isRecalled := t != nil
@@ -209,13 +211,9 @@ func (x *executor) goal(p plan.Plan) (*facts.Goal, error) {
 	if goal, isKnown := x.goals[control.String()]; isKnown {
 		return goal, nil
 	}
-	o, err := x.experiment(Job{Plan: control})
+	goal, err := x.runControl(control)
 	if err != nil {
 		return nil, err
-	}
-	var goal *facts.Goal
-	if !o.provesNothing() {
-		goal = facts.GoalOf(o.Trace)
 	}
 	x.goals[control.String()] = goal
 	return goal, nil

@@ -95,6 +95,7 @@ const (
 	RecoveryInRealTime  judge.Reason = "recovery-in-real-time"
 	RecoveryAfterExpiry judge.Reason = "recovery-after-expiry"
 	RecoveryUnjudged    judge.Reason = "recovery-unjudged"
+	ProbeTurnedAway     judge.Reason = "probe-turned-away"
 	SideConnection      judge.Reason = "side-connection"
 	NoRedelivery        judge.Reason = "no-redelivery"
 	NoRestart           judge.Reason = "no-restart"
@@ -267,6 +268,8 @@ var wording = map[judge.Reason]string{
 		"unless a real server, where no time has passed, keeps a lease. The run is %s",
 	RecoveryAfterExpiry: "whether a fresh worker gets through when a key has expired that a fault leaves for %s. " +
 		"None does until then. The run is %s",
+	ProbeTurnedAway: "whether a fresh worker gets through a day after a fault: " +
+		"even without a fault, so late a request does not get to the lock (%s)%s",
 	RecoveryUnjudged: "whether a fresh worker gets through a day after a fault: a run with that worker had no verdict",
 }
 

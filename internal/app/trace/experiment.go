@@ -25,6 +25,8 @@ type Experiment struct {
 	StopsDatabaseClock bool `json:",omitempty"`
 	// BriefProbe runs only the first probe of a plan, and only for as long as a worker is usually active.
 	BriefProbe bool `json:",omitempty"`
+	// LogsIn repeats the preparation before each probe.
+	LogsIn bool `json:",omitempty"`
 	// Rerun is a worker whose replica starts again after it has ended without a fault, or 0.
 	Rerun int `json:",omitempty"`
 	// IsSerial is true if the workers come one after the other. Each gets the time from its start to the plan's stop

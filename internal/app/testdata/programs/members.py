@@ -1,11 +1,13 @@
 """A shop that needs a login, and gets its stock through its own API.
 
 The argument is "broken" (reads the stock before it has the lock), "fixed", "resets" (is fixed, but sets the stock when
-it starts), or "mailer" (the consumer of its queue).
+it starts), "stuck" (its lock has no TTL, and its sessions expire), "broker" (also tries a broker when it starts), or
+"mailer" (the consumer of its queue).
 """
 
 import os
 import secrets
+import socket
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -13,6 +15,7 @@ import redis
 
 db = redis.Redis.from_url(os.environ["REDIS_URL"], decode_responses=True, socket_timeout=None)
 mode = sys.argv[1]
+is_stuck = mode in ("stuck", "broker")
 # A replica does not recover from an order that has failed.
 failures: list[Exception] = []
 
@@ -23,7 +26,7 @@ def stock() -> int:
 
 def order() -> tuple[int, str]:
     seen = stock() if mode == "broken" else None
-    with db.lock("lock:stock", timeout=5):
+    with db.lock("lock:stock", timeout=None if is_stuck else 5, blocking_timeout=1 if is_stuck else None):
         if (stock() if seen is None else seen) < 1:
             return 409, "sold out"
         db.decr("stock")
@@ -33,12 +36,14 @@ def order() -> tuple[int, str]:
 def handle(path: str, token: str) -> tuple[int, str]:
     if path == "/login":
         token = secrets.token_hex(8)
-        db.set(f"session:{token}", "ann")
+        db.set(f"session:{token}", "ann", ex=900 if is_stuck else None)
         db.rpush("mail", "ann")
         print("welcome ann")
         return 200, token
     if path == "/error" or failures:
         return 500, "error"
+    if path == "/idle":
+        return (503, "busy") if db.exists("lock:stock") else (200, str(stock()))
     if path == "/left":
         return 200, str(stock())
     if not db.exists(f"session:{token}"):
@@ -69,6 +74,8 @@ if mode == "mailer":
     while True:
         if db.blpop(["mail"], 30):
             print("mailed")
+if mode == "broker":
+    socket.socket().connect_ex(("127.0.0.1", 4222))
 if mode == "resets":
     db.set("stock", 1)
 ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("SHOP_PORT", os.environ["PORT"]))), Handler).serve_forever()
