@@ -64,7 +64,7 @@ func (p *page) suiteResult(g *Gate, opt TextOptions) {
 		case d.State == judge.Known:
 			p.labeled("KNOWN", "", fmt.Sprintf("%s (%s, %s)", clip(d.Title), severityNouns[d.Severity], strings.TrimSuffix("accepted in the baseline: "+clip(g.note(d)), ": ")))
 		default:
-			p.toleratedDefect(d)
+			p.toleratedDefect(d, g.report().OnApplication())
 		}
 	}
 	if g.report().OnApplication() && !opt.AllInFull && slices.ContainsFunc(defects, isToleratedLimit) {
@@ -165,8 +165,9 @@ func (p *page) gateFooter(g *Gate) {
 	}
 }
 
-// toleratedDefect prints a defect that does not fail the suite.
-func (p *page) toleratedDefect(d judge.Defect) {
+// toleratedDefect prints a defect that does not fail the suite. In an application only the summary tells which of many
+// errors is meant.
+func (p *page) toleratedDefect(d judge.Defect, withSummary bool) {
 	if d.Severity == checks.Limit {
 		if needs := d.Violation.Needs; needs != "" {
 			d.Title += "; this needs " + needs
@@ -179,6 +180,9 @@ func (p *page) toleratedDefect(d judge.Defect) {
 		title += " (" + Printable(clip(d.Violation.Where().Label)) + " " + at + ")"
 	}
 	p.labeled(severityLabel(d.Severity), yellow, title)
+	if withSummary {
+		p.labeled("", "", Printable(d.Violation.Summary))
+	}
 	if d.Fix != "" {
 		p.labeled("", "", "Fix: "+clip(d.Fix))
 	}

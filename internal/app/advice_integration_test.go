@@ -80,6 +80,9 @@ func (a advice) verify(t *testing.T, variant func(fixed bool) *runner.App) {
 	if report.ExitCode != judge.ExitExpected {
 		t.Errorf("the fixed program does not pass: %s", describeSearch(findings, report))
 	}
+	if slices.ContainsFunc(findings, func(f *finding.Finding) bool { return f.Cause() == a.cause }) {
+		t.Errorf("the fixed program still shows the cause: %s", describeSearch(findings, report))
+	}
 }
 
 // python returns a function that builds a variant of the row's program.

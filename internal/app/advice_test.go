@@ -96,6 +96,10 @@ var adviceTable = []advice{
 	{cause: "write-resent", way: "no retries", work: resendsWrite, holds: node.paidOnce},
 	{cause: "failed-write-ignored", work: ignoresFailedClaim, holds: node.paidOnce},
 	{cause: "work-interrupted", work: paysInTwoSteps, holds: node.paidOnce},
+	{cause: "all-give-up", way: "one order", work: triesInOwnOrder},
+	{cause: "all-give-up", way: "try again", work: triesOnlyOnce},
+	{cause: "fails-in-overlap", way: "under the lock", work: createsGroupBeforeLock},
+	{cause: "fails-in-overlap", way: "accept the error", work: failsAtExistingGroup},
 }
 
 func TestEveryFixHasAProgram(t *testing.T) {

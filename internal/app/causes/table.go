@@ -23,6 +23,7 @@ const (
 	MarkerExpired     ID = "marker-expired"
 	WorkOutlastsLease ID = "work-outlasts-lease"
 	WriteWithoutLock  ID = "write-without-lock"
+	FailsInOverlap    ID = "fails-in-overlap"
 	Interrupted       ID = "interrupted"
 	Race              ID = "race"
 )
@@ -97,7 +98,7 @@ var table = []Cause{
 		Fix:   "Take the locks in one order, or release the first if another worker has the second.",
 		rules: []rule{
 			when(always, withAllLocks(deadlock)), refines(WaitsForever, deadlock), refines(Race, databaseDeadlock),
-			when(notBroken, databaseDeadlock),
+			when(notBroken, databaseDeadlock), when(notBroken, waitUntilAllGiveUp),
 		},
 	},
 	{
@@ -312,7 +313,9 @@ var table = []Cause{
 		ID: "never-released", Severity: checks.Bug,
 		Title: "a lock that is not released keeps the other workers out",
 		Fix:   "Release the lock on every path, also after an error.",
-		rules: []rule{refines(Race, neverReleased)},
+		rules: []rule{
+			refines(Race, neverReleased), when(notBroken, leaksLock), refines(WaitsForever, leaksInRequest),
+		},
 	},
 	{
 		ID: "claim-ignored", Severity: checks.Bug,
@@ -370,6 +373,18 @@ var table = []Cause{
 		Title: "a worker goes on although its write has failed",
 		Fix:   "Stop the work when a write returns an error, and report the failure.",
 		rules: []rule{refines(Interrupted, failedWriteIgnored)},
+	},
+	{
+		ID: "all-give-up", Severity: checks.Availability,
+		Title: "all workers give up because of each other",
+		Fix:   "Take the locks in one order, or try again after a random delay.",
+		rules: []rule{when(notBroken, allGiveUp)},
+	},
+	{
+		ID: FailsInOverlap, Severity: checks.Availability,
+		Title: "a worker fails when another one runs at the same time",
+		Fix:   "Do this step under the lock, or treat the error as a sign that another worker was faster.",
+		rules: []rule{when(notBroken, failsInOverlap)},
 	},
 	{
 		ID: Interrupted, Severity: checks.Bug, FormerKinds: []ID{WriteWithoutLock}, IsVague: true,

@@ -98,6 +98,7 @@ func (l *Learner) finishProfile() {
 	for _, run := range l.runs {
 		l.profile.learnGuarded(run)
 	}
+	l.profile.learnHabits(l.runs)
 }
 
 // chooseBetweenKeysAndSets keeps the claims in sorted sets only if the workers compete for no lock in a key. If they

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -84,4 +85,10 @@ func (f *Facts) lineOfEqualRequests(event int) (line string) {
 		line = e.Line
 	}
 	return line
+}
+
+// Quote returns a printed line in quotes, for the summary of a finding.
+func (f *Facts) Quote(event int) string {
+	const maxLength = 160
+	return `"` + format.Shorten(f.Events[event].Shown, maxLength) + `"`
 }

@@ -45,6 +45,9 @@ type Profile struct {
 	// Handovers has, by the site of a write, the site at which its worker then queues a job for another program.
 	Handovers map[trace.Hash]trace.Hash `json:",omitempty"`
 
+	// Habits are what the workers do when they meet no rival.
+	Habits Habits `json:",omitzero"`
+
 	// ShortestTime is the shortest TTL, or distance to a deadline, that any worker has stored. It is 0 without any.
 	ShortestTime time.Duration `json:",omitempty"`
 	// Work is [Facts.WorkOf] for one worker alone.

@@ -21,6 +21,7 @@ type Watcher struct {
 func (p *Profile) ForRuns() *Profile {
 	q := *p
 	q.Courses, q.Guarded, q.Unguarded, q.Repeatable, q.Handovers = nil, nil, nil, nil, nil
+	q.Habits = Habits{}
 	q.Classes, q.Unclear = nil, nil
 	q.WritesChecked, q.ShortestTime, q.Work, q.Needed, q.Undone = false, 0, 0, 0, trace.Message{}
 	q.Locks, q.Others = map[string]Lock{}, map[string]Other{}

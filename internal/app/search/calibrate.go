@@ -97,7 +97,7 @@ func (c *calibration) steps() (table []row) {
 
 // mayPass reports whether the calibration has neither found a bug nor ruled out a pass.
 func (c *calibration) mayPass() bool {
-	return len(c.found.list) == 0 && !c.evidence.whyUnproven().isSet()
+	return len(c.found.blocking()) == 0 && !c.evidence.whyUnproven().isSet()
 }
 
 // learn runs a job without faults and adds it to the profile.
@@ -357,7 +357,7 @@ func (c *calibration) judgeCalmRuns() (result, error) {
 // tryExtension finds out whether runs with a fixed stop may be extended, to give the program time to recover from a
 // fault. They may not if the longer run fails the check, as when the check counts how often a scheduled job ran.
 func (c *calibration) tryExtension() (result, error) {
-	if w := c.planner.workload(); !w.hasFixedStop || w.passesWorkOn || len(c.found.list) > 0 {
+	if w := c.planner.workload(); !w.hasFixedStop || w.passesWorkOn || len(c.found.blocking()) > 0 {
 		return result{}, nil
 	}
 	longer := plan.Plan{Starts: startTogether(c.Workers), Stop: c.planner.stop + c.planner.recoveryTime()}

@@ -74,6 +74,14 @@ func (k *findings) fails(f *finding.Finding) bool { return k.counts(f) && k.acce
 
 func (k *findings) hasFailed() bool { return slices.ContainsFunc(k.list, k.fails) }
 
+// blocking returns the findings that are more than an availability issue. If one of them needs no fault, it would show
+// under every fault as well, so the search injects none.
+func (k *findings) blocking() []*finding.Finding {
+	return slices.DeleteFunc(slices.Clone(k.list), func(f *finding.Finding) bool { return !isBlocking(f) })
+}
+
+func isBlocking(f *finding.Finding) bool { return f.Violation().Severity != checks.Availability }
+
 // isOver reports whether the search has the one finding that the user has asked for.
 func (k *findings) isOver() bool { return k.first && k.hasFailed() }
 
@@ -88,7 +96,7 @@ func (k *findings) stopIfOver() error {
 // leaves a pass to be justified, unless it occurred without a fault and so ended the search.
 func (k *findings) settleVerdict() bool {
 	return slices.ContainsFunc(k.list, func(f *finding.Finding) bool {
-		return k.fails(f) || (k.counts(f) && f.Plan.IsCalm())
+		return k.fails(f) || (k.counts(f) && f.Plan.IsCalm() && isBlocking(f))
 	})
 }
 

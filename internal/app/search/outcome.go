@@ -31,8 +31,10 @@ func (o *outcome) result() *checker.Result { return &o.run.Checks[0] }
 // provesNothing reports whether the run has no verdict.
 func (o *outcome) provesNothing() bool { return o.result().Verdict == checker.Unknown }
 
-// passes reports whether the invariant holds and the run has no finding.
-func (o *outcome) passes() bool { return holds(o) && o.diagnosis == nil }
+// passes reports whether the invariant holds and the run has no finding beyond an availability issue.
+func (o *outcome) passes() bool {
+	return holds(o) && (o.diagnosis == nil || o.diagnosis.Cause.Severity == checks.Availability)
+}
 
 func holds(o *outcome) bool { return !o.IsBroken() }
 

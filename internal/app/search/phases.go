@@ -99,9 +99,9 @@ func (d *driver) phases() []row {
 	switch {
 	case p.Only != nil:
 		return []row{{phase: replay{p, d, d.confirmer, d.evidence}}}
-	case len(d.found.list) > 0 && d.found.list[0].Message() == "":
+	case len(d.found.blocking()) > 0 && d.found.blocking()[0].Message() == "":
 		return []row{{phase: untested(FailsWithoutFault, "lock")}}
-	case len(d.found.list) > 0:
+	case len(d.found.blocking()) > 0:
 		return []row{{phase: untested(FailsWithoutFault, "invariant")}}
 	case len(p.points) == 0:
 		return []row{{phase: saved}}

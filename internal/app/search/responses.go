@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -75,11 +76,11 @@ func requestFailure(t *trace.Trace, worker int) reason {
 	return because(RequestFails, describeResponses(t, worker), ending, advice)
 }
 
-// noteServerError reports a request that is answered with 500 only when it meets a rival. Often a constraint has
-// rejected the loser of a race, which leaves the data intact. But a lock's timeout may look the same.
+// noteServerError reports a request that is answered with 500 only when it meets a rival, if that is no finding.
+// It may be how the handler reports a refusal of the lock.
 func (c *calibration) noteServerError() (r result, _ error) {
 	isServerError := func(e *trace.Event) bool { return e.Status == http.StatusInternalServerError }
-	if !c.mayPass() || c.alone.Any(isServerError) {
+	if !c.mayPass() || c.found.has(causes.FailsInOverlap) || c.alone.Any(isServerError) {
 		return r, nil
 	}
 	for _, o := range c.together {

@@ -34,8 +34,8 @@ func (s startup) next() (r result, _ error) {
 	coldStart := func(workers int) plan.Plan {
 		return s.planner.withStop(plan.Plan{Starts: startTogether(workers), ColdStart: true})
 	}
-	if known := len(s.found.list); s.Shard <= 1 {
-		if _, err := s.lab.try(coldStart(s.Workers)); err != nil || len(s.found.list) > known {
+	if known := len(s.found.blocking()); s.Shard <= 1 {
+		if _, err := s.lab.try(coldStart(s.Workers)); err != nil || len(s.found.blocking()) > known {
 			return r, err
 		}
 	}

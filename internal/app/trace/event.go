@@ -212,6 +212,9 @@ func (e *Event) IsStartup() bool { return e.At < 0 }
 // IsError reports whether the event is a printed line with the message of an exception.
 func (e *Event) IsError() bool { return e.Got(Exception|ErrorMessage) && !e.Got(Detail) }
 
+// IsRejected reports whether a server has answered a request with an error, other than about a script that it lacks.
+func (e *Event) IsRejected() bool { return (e.Rejection != "" || e.Got(Failed)) && !e.Got(NoScript) }
+
 // End returns when the event was over, as far as its worker knows.
 func (e *Event) End() time.Duration { return max(e.At, e.Answered) }
 

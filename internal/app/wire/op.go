@@ -235,7 +235,7 @@ var (
 	changedRows   = regexp.MustCompile(`^(UPDATE|DELETE|INSERT 0|OK,) [1-9]`)
 	unchangedRows = regexp.MustCompile(`(?i)^(UPDATE|INSERT 0|SELECT|OK,) 0\b|^no rows|^ERROR: duplicate`)
 	// rejection matches the errors with which a healthy Redis answers a faulty call.
-	rejection = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|ERR)\b`)
+	rejection = regexp.MustCompile(`^(NOSCRIPT|CROSSSLOT|WRONGTYPE|BUSYGROUP|NOGROUP|BUSYKEY|ERR)\b`)
 )
 
 // redisOutcomes has the outcomes of whole replies.

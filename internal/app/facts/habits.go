@@ -1,0 +1,210 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// Without an invariant, only the program itself can show what it is meant to do. A worker that meets no rival is
+// taken to behave as intended, and the workers of other runs without faults are compared with it.
+
+// Habits are what the workers do when they meet no rival.
+type Habits struct {
+	// Locks has the habit for each lock, by the pattern of its key.
+	Locks map[string]Habit
+	// Errors has the [Failure.kind] of each failure that needs no overlap.
+	Errors map[trace.Hash]bool
+	// HasTurns is true if a run has shown several jobs or requests one after the other.
+	HasTurns bool
+}
+
+// Habit is what a lone worker does with one lock.
+type Habit struct {
+	// Releases is true if the worker gives the lock back. Keeps is true if it also leaves it to expire on purpose, as
+	// with an idempotency key that is deleted only if the work has failed, or a reservation that awaits a request.
+	Releases, Keeps bool
+	// Work has the effects of the holds that it has released, and Lines what it has printed in them.
+	Work, Lines map[trace.Hash]bool
+	// Inside has its effects and requests for data in those holds, and Outside has those without the lock.
+	Inside, Outside map[trace.Hash]bool
+	// OnLock has the shapes of its writes of the lock itself.
+	OnLock map[trace.Hash]bool
+}
+
+// learnHabits derives the habits from all runs without faults.
+func (p *Profile) learnHabits(runs []*trace.Trace) {
+	p.Habits = Habits{Locks: map[string]Habit{}, Errors: map[trace.Hash]bool{}}
+	var lone []*Facts
+	for _, t := range runs {
+		p.learnErrors(t, runs[0])
+		if isLone(t) {
+			lone = append(lone, Examine(t, p))
+		}
+	}
+	for _, f := range lone {
+		f.learnReleases()
+	}
+	for _, f := range lone {
+		for _, h := range f.Holds {
+			if habit := p.Habits.Locks[h.Key.Pattern]; habit.Releases && f.isKeptOnPurpose(h, habit) {
+				habit.Keeps = true
+				p.Habits.Locks[h.Key.Pattern] = habit
+			}
+		}
+	}
+}
+
+// isLone reports whether a run has one replica of each program, and one request at a time.
+func isLone(t *trace.Trace) bool {
+	programs := map[string]bool{}
+	for worker := 1; worker <= t.Workers; worker++ {
+		programs[t.ProgramOf(worker)] = true
+	}
+	requests := requestsOf(t)
+	return len(programs) == t.Workers && !slices.ContainsFunc(requests, func(s span) bool { return s.meets(requests) })
+}
+
+// learnReleases adds the holds that the workers of a lone run have released.
+func (f *Facts) learnReleases() {
+	released := map[string][]*Hold{}
+	for _, h := range f.Holds {
+		if h.Ending == Released && Succeeds(f.Trace, h.Worker) {
+			released[h.Key.Pattern] = append(released[h.Key.Pattern], h)
+		}
+	}
+	for pattern, holds := range released {
+		habit, isKnown := f.Profile.Habits.Locks[pattern]
+		if !isKnown {
+			habit = Habit{
+				Releases: true, Work: map[trace.Hash]bool{}, Lines: map[trace.Hash]bool{},
+				Inside: map[trace.Hash]bool{}, Outside: map[trace.Hash]bool{}, OnLock: map[trace.Hash]bool{},
+			}
+		}
+		if slices.ContainsFunc(holds, f.spansRequests) {
+			habit.Keeps = true
+		}
+		for i := range f.Events {
+			f.addStep(habit, holds, i)
+		}
+		f.Profile.Habits.Locks[pattern] = habit
+	}
+}
+
+// spansRequests reports whether a hold lasts into a further request, which another client may never send.
+func (f *Facts) spansRequests(h *Hold) bool {
+	isNextRequest := func(e trace.Event) bool { return e.Worker == h.Worker && e.Kind == trace.Received }
+	return slices.ContainsFunc(f.Events[h.Acquire:max(h.End, h.Acquire)], isNextRequest)
+}
+
+// addStep adds an event to the habit of a lock, given the lock's released holds.
+func (f *Facts) addStep(habit Habit, released []*Hold, event int) {
+	e, pattern := &f.Events[event], released[0].Key.Pattern
+	isInside := slices.ContainsFunc(released, func(h *Hold) bool { return f.IsDuring(h, event) })
+	isSameLock := func(h *Hold) bool { return h.Key.Pattern == pattern }
+	if isInside && e.Write && f.LockAt(event).Pattern == pattern {
+		habit.OnLock[e.Shape] = true
+	}
+	if isInside && e.Kind == trace.Output {
+		habit.Lines[e.Site] = true
+	}
+	if isInside && f.leavesMark(event) {
+		habit.Work[stepOf(e)] = true
+	}
+	isAboutData := e.IsRequest() && f.UsesData(event)
+	switch {
+	case !isAboutData && !f.leavesMark(event):
+	case isInside:
+		habit.Inside[stepOf(e)] = true
+	case !slices.ContainsFunc(f.HeldAt(event), isSameLock):
+		habit.Outside[stepOf(e)] = true
+	}
+}
+
+// leavesMark reports whether an event is an effect that a marker could stand for: a change of data, a call, or a line
+// that the user's invariant reads.
+func (f *Facts) leavesMark(event int) bool {
+	e := &f.Events[event]
+	if e.Kind == trace.Output {
+		return e.Checked && !f.OnlyCompared
+	}
+	return f.IsCertainWork(event) && slices.ContainsFunc(f.UsesOf(event), Use.MayWrite) && !f.IsBrokerTraffic(event)
+}
+
+// isKeptOnPurpose reports whether a lone worker leaves a hold to expire by design. That is assumed unless the holder
+// has thrown an exception, or has skipped all the work that it does before a release.
+func (f *Facts) isKeptOnPurpose(h *Hold, habit Habit) bool {
+	if !f.isUnreleased(h) {
+		return false
+	}
+	end := f.nextAttempt(h)
+	if f.exceptionOf(h, end) >= 0 {
+		return false
+	}
+	return len(habit.Work) == 0 || len(f.marksOf(h, habit, end)) > 0 || f.convertsLock(h, habit)
+}
+
+// isUnreleased reports whether a holder has neither released its lock, nor tried to when it was too late.
+func (f *Facts) isUnreleased(h *Hold) bool {
+	return h.Ending == StillHeld || (h.Ending == Expired && !f.AsksAfterLoss(h))
+}
+
+// nextAttempt returns when a holder next asks for a lock of the same kind, or else when its hold ends.
+func (f *Facts) nextAttempt(h *Hold) time.Duration {
+	for i := h.Acquire + 1; i < len(f.Events); i++ {
+		if f.IsDuring(h, i) && f.SameShape(i, h.Acquire) {
+			return f.Events[i].At
+		}
+	}
+	return h.To
+}
+
+// marksOf returns the effects of a holder up to a time, without those that need no lock.
+func (f *Facts) marksOf(h *Hold, habit Habit, until time.Duration) (events []int) {
+	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At <= until; i++ {
+		if e := &f.Events[i]; e.Worker == h.Worker && f.leavesMark(i) && !habit.Outside[stepOf(e)] {
+			events = append(events, i)
+		}
+	}
+	return events
+}
+
+// convertsLock reports whether a holder changes its key in a way that precedes no release, as when it stores a result
+// there or sets a cooldown. A watchdog's renewals are no such change, because they recur.
+func (f *Facts) convertsLock(h *Hold, habit Habit) bool {
+	counts := map[trace.Hash]int{}
+	for i := h.Acquire + 1; i < len(f.Events); i++ {
+		if e := &f.Events[i]; f.IsDuring(h, i) && e.Write && f.AsksAbout(h, i) {
+			counts[e.Shape]++
+		}
+	}
+	for shape, n := range counts {
+		if n == 1 && !habit.OnLock[shape] {
+			return true
+		}
+	}
+	return false
+}
+
+// exceptionOf returns the message of the first exception that a holder prints up to a time, or -1.
+func (f *Facts) exceptionOf(h *Hold, until time.Duration) int {
+	for i := h.Acquire + 1; i < len(f.Events) && f.Events[i].At <= until; i++ {
+		if e := &f.Events[i]; e.Worker == h.Worker && e.Got(trace.Exception) {
+			return messageOf(f.Trace, i)
+		}
+	}
+	return -1
+}
+
+// messageOf returns the last message of the stack trace that has a line. The first may only name a thread.
+func messageOf(t *trace.Trace, line int) (message int) {
+	first := &t.Events[line]
+	message = line
+	for i := line + 1; i < len(t.Events) && t.Events[i].At <= first.At+trace.ReplyTime; i++ {
+		if e := &t.Events[i]; e.Worker == first.Worker && e.IsError() {
+			message = i
+		}
+	}
+	return message
+}
