@@ -113,6 +113,7 @@ func noLocks(f *facts.Facts) string {
 }
 
 // writes begins with the data that the invariant reads, and goes on with the data that is written under a lock.
+// Schema statements come last.
 func writes(f *facts.Facts) (items []string) {
 	events := firstOfEachSite(f, func(i int) bool {
 		e := &f.Events[i]
@@ -120,7 +121,8 @@ func writes(f *facts.Facts) (items []string) {
 		return e.IsRequest() && !e.IsStartup() && !e.Kind.IsCall() && f.IsCertainWork(i) && hasEffect
 	})
 	rank := func(event int) int {
-		return slices.Index([]bool{f.Events[event].Checked, f.IsLocked(event), true}, true)
+		isData := !f.Events[event].Does(trace.Define)
+		return slices.Index([]bool{isData && f.Events[event].Checked, isData && f.IsLocked(event), isData, true}, true)
 	}
 	slices.SortStableFunc(events, func(a, b int) int { return rank(a) - rank(b) })
 	for _, i := range events {
@@ -156,12 +158,12 @@ func refusals(f *facts.Facts) (items []string) {
 // lastLines returns the last line of each worker that is neither an error nor clutter. A request command that prints
 // the body of its response has none.
 func lastLines(f *facts.Facts) (events []int) {
-	isDone := map[int]bool{}
+	isDone, isQueryLog := map[int]bool{}, f.QueryLog()
 	for i := range slices.Backward(f.Events) {
 		e := &f.Events[i]
 		beginsStackTrace := format.BeginsTraceback(e.Shown)
 		isClutter := e.Got(trace.Detail|trace.AccessLog|trace.Markup) || e.IsStartup() || beginsStackTrace
-		if e.Kind != trace.Output || isClutter || isDone[e.Worker] {
+		if e.Kind != trace.Output || isClutter || isQueryLog[i] || isDone[e.Worker] {
 			continue
 		}
 		isDone[e.Worker] = true

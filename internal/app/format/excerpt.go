@@ -25,7 +25,7 @@ func IsStackFrame(line string) bool { return stackFrame.MatchString(line) }
 // last lines if there is no error message. A last message that ends with a colon keeps the lines that follow it.
 func Excerpt(lines []string) string {
 	const maxLines = 8
-	lines = slices.DeleteFunc(slices.Clone(lines), IsStackFrame)
+	lines = slices.DeleteFunc(withoutSchemaLog(lines), IsStackFrame)
 	for i, line := range slices.Backward(lines) {
 		if !IsErrorMessage(line) {
 			continue

@@ -31,7 +31,7 @@ func (r Run) damage() (events []int) {
 			if !r.isClutter(e) {
 				lines = append(lines, i)
 			}
-		case !e.Got(trace.Unchanged | trace.Failed):
+		case !e.Got(trace.Unchanged|trace.Failed) && !isAboutSchema(e):
 			writes = append(writes, i)
 		}
 	}

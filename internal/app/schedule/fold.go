@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// fold collapses a worker's repeated polls, renewals and heartbeats into their first step, with a count. It
-// also drops the incidental steps.
+// fold collapses a worker's repeated polls, renewals, heartbeats and schema statements into their first step, with a
+// count. It also drops the incidental steps.
 func (r Run) fold(all []step) []step {
 	for _, group := range r.repeats(all) {
 		first, last := &all[group[0]], all[group[len(group)-1]]
@@ -20,7 +20,11 @@ func (r Run) fold(all []step) []step {
 		if len(group) < minRepeats {
 			continue
 		}
-		first.What += fmt.Sprintf(" (%d times, until %.3fs)", len(group), time.Duration(last.T).Seconds())
+		if isAboutSchema(&r.Events[first.event]) {
+			first.What += fmt.Sprintf(" (and %d more about the schema)", len(group)-1)
+		} else {
+			first.What += fmt.Sprintf(" (%d times, until %.3fs)", len(group), time.Duration(last.T).Seconds())
+		}
 		first.folded = true
 		for _, i := range group[1:] {
 			all[i].weight = incidental
@@ -48,6 +52,8 @@ func (r Run) repeats(all []step) (groups [][]int) {
 		id := e.Repeat
 		if r.TouchesLock(s.event) {
 			id = e.LockRepeat
+		} else if isAboutSchema(e) {
+			id = trace.HashOf("schema")
 		}
 		if open[e.Worker] == nil {
 			open[e.Worker] = map[trace.Hash]int{}

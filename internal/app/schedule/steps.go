@@ -62,7 +62,7 @@ func (r Run) steps(d detail) []step {
 	var all []step
 	overtaken := r.overtaken()
 	namedEvents, conflicting := r.namedEvents()
-	deliveries, serverLane := r.deliveries(), r.serverLane()
+	deliveries, serverLane, isQueryLog := r.deliveries(), r.serverLane(), r.QueryLog()
 	for i := range r.Events {
 		e := &r.Events[i]
 		s := step{weight: r.weigh(i), event: i, Step: checker.Step{
@@ -78,6 +78,8 @@ func (r Run) steps(d detail) []step {
 			s.weight = named
 		case slices.Contains(deliveries, i):
 			s.weight = essential
+		case isQueryLog[i] && s.weight == background: // the request has a step of its own
+			s.weight = incidental
 		}
 		all = append(all, s)
 	}

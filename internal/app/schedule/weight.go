@@ -1,6 +1,9 @@
 package schedule
 
-import "github.com/holdfast-io/holdfast/internal/app/trace"
+import (
+	"github.com/holdfast-io/holdfast/internal/app/format"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
 
 // weight is how much a step matters. A schedule that is too long drops the lightest steps first.
 type weight int
@@ -75,7 +78,7 @@ func (r Run) weighRequest(event int) weight {
 		return incidental
 	case r.IsFromFramework(event), r.IsVote(event):
 		return background
-	case isBookkeeping(&r.Events[event]):
+	case isBookkeeping(&r.Events[event]), isAboutSchema(&r.Events[event]):
 		return background // an ORM sends so many of these that they would displace an acquire or a release
 	case r.findsQueueEmpty(event):
 		return background // such polls must not displace the request that fills the queue
@@ -87,6 +90,11 @@ func (r Run) weighRequest(event int) weight {
 func isBookkeeping(e *trace.Event) bool {
 	mayHaveEffect := e.Write || e.MayWrite || e.Does(trace.Commit|trace.Rollback|trace.Lock|trace.Unlock|trace.Snapshot)
 	return e.Kind.IsSQL() && len(e.Tables()) == 0 && !mayHaveEffect
+}
+
+// isAboutSchema reports whether a request has changed or inspected a schema without an error.
+func isAboutSchema(e *trace.Event) bool {
+	return e.Kind.IsSQL() && !e.Got(trace.Failed) && format.HasSchemaStatement(e.Shown)
 }
 
 // findsQueueEmpty reports whether a request asks in vain for work from another program.

@@ -154,9 +154,13 @@ func (d *driver) list(plans []plan.Plan) result {
 	if d.program.Listed != nil {
 		d.program.Listed(listed)
 	}
-	d.budget.announce(listed)
+	d.budget.announce(ExpectedRuns(listed))
 	return result{covered: judge.Coverage{Requests: len(d.program.points)}}
 }
+
+// ExpectedRuns returns about how many runs a pass needs for its plans with one fault, and for what follows them, such
+// as probes and orders.
+func ExpectedRuns(plans int) int { return plans + plans/2 }
 
 // passCheck is the phase that follows the phases that a pass needs. It makes sure that the pass does not rest on
 // shortcuts that change the runs of some plans.

@@ -222,11 +222,12 @@ func (t *Trace) LastRequest() (last time.Duration) {
 	return last
 }
 
-// LastLines returns the end of a worker's output.
+// LastLines returns the end of a worker's output, without its query log.
 func (t *Trace) LastLines(worker int) string {
 	var lines []string
+	isLog := t.QueryLog()
 	for i := range t.Events {
-		if e := &t.Events[i]; e.Worker == worker && e.Kind == Output && !e.IsStartup() {
+		if e := &t.Events[i]; e.Worker == worker && e.Kind == Output && !e.IsStartup() && !isLog[i] {
 			lines = append(lines, e.Shown)
 		}
 	}

@@ -89,7 +89,7 @@ func (m *meter) listed(plans int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	isNews := m.explained && m.expected == 0
-	m.expected = m.runs + plans
+	m.expected = m.runs + search.ExpectedRuns(plans)
 	m.listedAfter, m.runsBefore = time.Since(m.began), m.runs
 	if isNews {
 		m.explain("left: " + m.describeRest(time.Since(m.began)))

@@ -130,7 +130,6 @@ func (p *pace) describeCost() string {
 
 // describeRest estimates from the rate so far, which includes parallel runs and the comparisons of copies.
 func (p *pace) describeRest(spent time.Duration) string {
-	const further = "the runs that follow from their results, such as takeovers and orders"
 	left := p.expected - p.runs
 	switch {
 	case p.expected == 0 && p.options.Quick:
@@ -138,18 +137,26 @@ func (p *pace) describeRest(spent time.Duration) string {
 	case p.expected == 0 || p.runs == 0:
 		return "unknown until the runs without faults have ended; a pass usually takes 100 runs or more"
 	case left <= 0:
-		return "the planned faults have run, but not all of " + further
+		return "the planned faults have run, but not all of the runs that follow from them, such as takeovers"
 	}
-	each := spent / time.Duration(p.runs)
-	// The fresh starts of the calibration do not recur, and a run with a fault may take far longer than one without.
+	// A pass ends with fresh starts, with which its copies are compared.
+	var comparisons time.Duration
+	if len(p.copied) > 0 && len(p.fresh) > 0 {
+		comparisons = freshComparisons * p.usual(p.fresh).perWorker() * time.Duration(p.usual(p.copied).workers)
+	}
+	estimate := func(each time.Duration) time.Duration { return round(each*time.Duration(left) + comparisons) }
+	runs, average := text.Count(left, "run"), spent/time.Duration(p.runs)
 	if faulted := p.runs - p.runsBefore; faulted >= minSample {
-		each = (spent - p.listedAfter) / time.Duration(faulted)
-	} else if len(p.copied) > 0 {
-		each = min(each, p.usual(p.copied).elapsed)
+		average = (spent - p.listedAfter) / time.Duration(faulted)
+	} else if len(p.copied) > 0 && p.usual(p.copied).elapsed < average {
+		// The fresh starts of the calibration do not recur, but a run with a fault may take far longer than one without.
+		return fmt.Sprintf("about %s, or %s to %s", runs, estimate(p.usual(p.copied).elapsed), estimate(average))
 	}
-	rest := each * time.Duration(left)
-	return fmt.Sprintf("about %s, or %s at this rate, and then %s", text.Count(left, "run"), round(rest), further)
+	return fmt.Sprintf("about %s, or %s at this rate", runs, estimate(average))
 }
+
+// freshComparisons is the usual number of runs that a pass repeats from a fresh start.
+const freshComparisons = 2
 
 // describeCopies returns why runs repeat the startup of the workers.
 func (p *pace) describeCopies() []string {

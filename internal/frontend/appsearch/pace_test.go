@@ -53,7 +53,7 @@ func TestSlowSearchExplainsItselfAgainWhenItKnowsItsLength(t *testing.T) {
 		m.listed(6) // the search has begun again
 		m.end(false)
 		m.explainSlow()
-		if len(printed) != 2 || !strings.Contains(printed[1], "6 runs, or 1m0s") {
+		if len(printed) != 2 || !strings.Contains(printed[1], "9 runs, or 1m30s") {
 			t.Errorf("it printed %q", printed)
 		}
 	})
@@ -129,7 +129,7 @@ func TestTheRestTakesAsLongAsTheFaultsSoFar(t *testing.T) {
 		m.listed(30)
 		time.Sleep(40 * time.Second)
 		m.runs += 10
-		if got := m.describeRest(time.Since(m.began)); !strings.Contains(got, "20 runs, or 1m20s") {
+		if got := m.describeRest(time.Since(m.began)); !strings.Contains(got, "35 runs, or 2m20s") {
 			t.Error(got)
 		}
 	})
