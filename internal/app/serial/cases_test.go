@@ -14,8 +14,9 @@ import (
 )
 
 // In these text cases, the heading of a program's run has the order of its workers, as in "-- 2 1" or
-// "-- 1 2 spread", or is "-- varied". A line such as "leaves stock = 4" states a key at the end of a run, and
-// "leaves log has done" an element of a list. Lines that begin with "sends" have the bodies of the calls.
+// "-- 1 2 spread", or is "-- varied" or "-- nobody". A line such as "leaves stock = 4" states a key at the end of a
+// run, and "leaves log has done" an element of a list. Lines that begin with "sends" have the bodies of the calls. The
+// answer to "program divisible" also names the data of which a fault may change only a part.
 func TestCases(t *testing.T) {
 	textcase.Walk(t, "testdata", func(*testing.T) func(*datadriven.TestData) ([]string, error) {
 		return new(cases).answer
@@ -77,8 +78,10 @@ func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
 	}
 	var e serial.Evidence
 	e.Profile, _ = c.program.Learn()
-	for _, ignored := range d.CmdArgs {
-		e.Ignored = append(e.Ignored, regexp.MustCompile(ignored.Vals[0]))
+	for _, arg := range d.CmdArgs {
+		if arg.Key == "ignore" {
+			e.Ignored = append(e.Ignored, regexp.MustCompile(arg.Vals[0]))
+		}
 	}
 	sections := strings.Split("\n"+d.Input, "\n-- ")[1:]
 	for i, run := range c.program.Runs {
@@ -88,7 +91,7 @@ func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
 			continue
 		}
 		var order []int
-		numbers, isSpread := strings.CutSuffix(run.Name, " spread")
+		numbers, isSpread := strings.CutSuffix(strings.TrimPrefix(run.Name, "nobody"), " spread")
 		for word := range strings.FieldsSeq(numbers) {
 			worker, _ := strconv.Atoi(word)
 			order = append(order, worker)
@@ -99,6 +102,9 @@ func (c *cases) learn(d *datadriven.TestData) (_ []string, err error) {
 	lines := []string{"compares: " + strings.Join(c.model.Compared(), ", ")}
 	for _, name := range c.model.Unlimited() {
 		lines = append(lines, "has no limit for: "+name)
+	}
+	if d.HasArg("divisible") {
+		lines = append(lines, "divisible: "+c.model.Divisible())
 	}
 	return lines, nil
 }

@@ -9,20 +9,26 @@ import (
 
 // Compared describes all that the model judges. The lines come last, because a report may have no room for a log.
 func (m *Model) Compared() (names []string) {
-	var lines []string
+	var lines, besideWrites []string
 	for _, shape := range m.shapes() {
 		switch it := m.work[shape].item; {
 		case !m.isCounted(shape):
-		case it.Kind == trace.LineItem:
+		case it.Kind != trace.LineItem:
+			names = appendNew(names, describe(it))
+		case slices.ContainsFunc(m.deedsOf(shape), func(d deed) bool { return d.changes() == 0 }):
 			lines = appendNew(lines, describe(it))
 		default:
-			names = appendNew(names, describe(it))
+			besideWrites = appendNew(besideWrites, describe(it)+" with its writes")
 		}
 	}
 	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
 		if m.isInspected(object) {
 			names = appendNew(names, describe(m.examplesOf(object)[0]))
 		}
+	}
+	// A line beside a write may be a log, whose repetition alone fails nothing.
+	if len(names)+len(lines) == 0 {
+		return besideWrites
 	}
 	return append(names, lines...)
 }

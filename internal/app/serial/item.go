@@ -186,7 +186,7 @@ func matchesAny(patterns []*regexp.Regexp, texts ...string) bool {
 
 // itemsOfEvents returns the lines, the statuses, and the calls that a server of the user's has accepted.
 func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
-	isRecorded := map[int]bool{}
+	isRecorded, isLog := map[int]bool{}, logLines(f)
 	for _, it := range f.Items {
 		isRecorded[it.Event] = isRecorded[it.Event] || it.Kind == trace.CallItem
 	}
@@ -197,8 +197,10 @@ func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
 		switch {
 		case e.IsStartup() || e.Worker > f.Workers: // a probe is no part of the run's work
 			continue
+		case isLog[i]:
+			continue
 		case e.Kind == trace.Output && !e.Got(trace.Exception|trace.ErrorMessage|trace.Detail|trace.AccessLog):
-			it.Kind = trace.LineItem
+			it.Kind, it.Text = trace.LineItem, withoutDurations(e.Shown)
 		case e.Kind == trace.Response:
 			it.Kind = trace.StatusItem
 		case e.Kind.IsCall() && isAccepted && !isRecorded[i] && !reachesOwnProgram(f, i):

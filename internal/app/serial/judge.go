@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,6 +21,9 @@ type difference struct {
 	// isUndecided is true if the difference may be harmless.
 	isUndecided bool
 }
+
+// isCertain reports whether a difference, which may be nil, is damage.
+func (d *difference) isCertain() bool { return d != nil && !d.isUndecided }
 
 // Judge returns a copy of a run in which the comparison with serial runs takes the place of the user's check. The
 // events that concern the compared data are marked as checked, and the invariant is broken if no serial run explains
@@ -54,10 +58,15 @@ func (m *Model) compare(r result) *difference {
 	if r.Workers == 0 || m.hasNewExpiry(r) {
 		return nil
 	}
-	if d := m.surplus(r, peers); d != nil {
-		return d
+	var doubt *difference
+	for _, find := range []func(result, []reference) *difference{m.surplus, m.lostUpdate, m.halfUpdate} {
+		d := find(r, peers)
+		if d.isCertain() {
+			return d
+		}
+		doubt = cmp.Or(doubt, d)
 	}
-	return m.lostUpdate(r, peers)
+	return doubt
 }
 
 // peersOf returns the serial runs with which a run is compared. Those are the runs with at most as many arrivals,

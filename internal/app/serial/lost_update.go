@@ -21,7 +21,7 @@ func (m *Model) lostUpdate(r result, peers []reference) (doubt *difference) {
 			continue
 		}
 		d := m.compareContents(r, peers, object, isExact)
-		if d != nil && !d.isUndecided {
+		if d.isCertain() {
 			return d
 		}
 		doubt = cmp.Or(doubt, d)

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -111,23 +112,29 @@ func (m *Model) measuresOf(shape string) []measure {
 	return slices.DeleteFunc(measures, func(x measure) bool { return !m.isLimited(shape, x.counted) })
 }
 
-// surplus finds an effect that occurs more often in a run than the serial runs allow, or returns nil. For example, two
-// workers send a receipt for one order, whereas each serial run sends one receipt.
-func (m *Model) surplus(r result, peers []reference) *difference {
+// surplus finds an effect that occurs more often in a run than the serial runs allow. For example, two workers send a
+// receipt for one order, whereas each serial run sends one receipt. Failing that, it returns a surplus that may be
+// harmless, or nil.
+func (m *Model) surplus(r result, peers []reference) (doubt *difference) {
 	for _, shape := range m.shapes() {
 		if !m.hasLimitsFor(r, m.work[shape].guard) {
 			continue
 		}
-		if d := m.surplusOf(r, peers, shape); d != nil {
+		find := m.surplusOf
+		if m.work[shape].Kind == trace.LineItem {
+			find = m.surplusOfLines
+		}
+		d := find(r, peers, shape, m.countableItems(r, shape))
+		if d.isCertain() {
 			return d
 		}
+		doubt = cmp.Or(doubt, d)
 	}
-	return nil
+	return doubt
 }
 
 // surplusOf is [Model.surplus] for the items of one shape.
-func (m *Model) surplusOf(r result, peers []reference, shape string) *difference {
-	items := m.countableItems(r, shape)
+func (m *Model) surplusOf(r result, peers []reference, shape string, items []item) *difference {
 	if len(items) < 2 {
 		return nil
 	}
@@ -145,6 +152,10 @@ func (m *Model) surplusOf(r result, peers []reference, shape string) *difference
 			quote(found[0]), x.verb, len(found), limit)
 		if m.work[shape].guard != unguarded {
 			d.once = m.onceFor(found[0], greatest(m.runs, count), x.byIdentity)
+		}
+		if x.byIdentity && m.mayBeTwoRounds(r, found) {
+			d.isUndecided = true
+			d.message += ". That is harmless if these are different rounds with a timestamp of the same second"
 		}
 		return d
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -20,10 +21,18 @@ func describe(it item) string {
 	case it.Kind == trace.RowItem:
 		return "the table " + format.Shorten(it.Name, maxShown)
 	case it.isData():
-		return fmt.Sprintf("the %s %s", it.Kind, format.Shorten(it.Name, maxShown))
+		return fmt.Sprintf("the %s %s", it.Kind, format.Shorten(withoutJSON(it.Name), maxShown))
+	case it.Kind == trace.LineItem && withoutJSON(it.Shown) == "{..}":
+		return "lines in JSON"
 	}
+	it.Shown = format.Shorten(withoutJSON(it.Shown), format.RequestLength)
 	return quote(it)
 }
+
+// embeddedJSON matches a text from the beginning of its first JSON document on.
+var embeddedJSON = regexp.MustCompile(`(?:\[\s*)?\{\s*\\?["'].*|\[\s*".*`)
+
+func withoutJSON(text string) string { return embeddedJSON.ReplaceAllLiteralString(text, "{..}") }
 
 // quote describes one item.
 func quote(it item) string {
@@ -75,13 +84,17 @@ func writesLeave(n int) string {
 func (m *Model) advise(d *difference, isRequired bool) string {
 	switch it := d.items[0]; {
 	case isRequired && it.isData():
-		return "If that may differ, add: --serial-ignore " + inQuotes("^"+m.patternOf(it, it.Name, nil)+"$")
+		return adviseToIgnore("^" + m.patternOf(it, it.Name, nil) + "$")
 	case isRequired:
-		return "If that may differ, add: --serial-ignore " + inQuotes(m.patternOf(it, it.Shown, nil))
+		return adviseToIgnore(m.patternOf(it, it.Shown, nil))
 	case d.once != "":
 		return "To require that, add: --once " + inQuotes(d.once)
 	}
 	return "To require that, add: --serial"
+}
+
+func adviseToIgnore(pattern string) string {
+	return "If that may differ, add: --serial-ignore " + inQuotes(shortPattern(pattern))
 }
 
 // onceFor returns the value of --once that forbids a second item like this one, or "" if serial runs have several. If
@@ -108,13 +121,14 @@ func (m *Model) onceFor(it item, serialCount int, byIdentity bool) string {
 // nil, the expression covers only the longest stretch without a value for whose position endsAt is true.
 func (m *Model) patternOf(it item, text string, endsAt func(position int) bool) string {
 	var longest, stretch string
-	words := anyValue.Split(m.masks.apply(scopeOf(it.Item), text), -1)
+	text = m.masks.apply(scopeOf(it.Item), text)
+	words, values := anyValue.Split(text, -1), anyValue.FindAllString(text, -1)
 	for i, between := range words {
 		stretch += strings.ReplaceAll(regexp.QuoteMeta(between), `\*\*\*`, `\S+`)
 		hasValue := i < len(words)-1
 		isEnd := !hasValue || (endsAt != nil && endsAt(i))
 		if !isEnd {
-			stretch += `\S+`
+			stretch += `\S+` + strings.Repeat(` \S+`, strings.Count(values[i], " ")) // a date with its time has a space
 		}
 		if len(stretch) > len(longest) {
 			longest = stretch
@@ -125,6 +139,35 @@ func (m *Model) patternOf(it item, text string, endsAt func(position int) bool) 
 	}
 	return strings.TrimSpace(longest)
 }
+
+// shortPattern returns a part of a pattern from [Model.patternOf] that fits on a line of a report. It is the beginning
+// of the longest stretch without a value, or of a structured log's message.
+func shortPattern(pattern string) string {
+	const maxLength = 42
+	if utf8.RuneCountInString(pattern) <= maxLength {
+		return pattern
+	}
+	if match := logMessage.FindStringSubmatch(pattern); match != nil {
+		pattern = match[1]
+	} else {
+		pattern = slices.MaxFunc(strings.Split(pattern, `\S+`), func(a, b string) int { return len(a) - len(b) })
+	}
+	short := ""
+	for _, part := range patternPart.FindAllString(pattern, -1) {
+		if utf8.RuneCountInString(short+part) > maxLength {
+			break
+		}
+		short += part
+	}
+	return strings.TrimSpace(short)
+}
+
+var (
+	// logMessage matches the message of a structured log. Its group is the text.
+	logMessage = regexp.MustCompile(`\b(?:msg|message|event)(?:": ?|=)"((?:[^"\\]|\\[^\\])+)`)
+	// patternPart matches the smallest parts between which a pattern can be cut.
+	patternPart = regexp.MustCompile(`\\S\+|\\?.`)
+)
 
 // inQuotes quotes a regular expression for a shell.
 func inQuotes(pattern string) string { return "'" + strings.ReplaceAll(pattern, "'", ".") + "'" }

@@ -14,7 +14,8 @@ import (
 
 // write is a request that has changed an object which is no lock.
 type write struct {
-	event int
+	// commit is the request that has made it last.
+	event, commit int
 	// at is when the request was sent, or the commit of its transaction.
 	at time.Duration
 	// executed is when the server has made the change. It is 0 for a file.
@@ -37,10 +38,7 @@ func (m masks) writesOf(f *facts.Facts) (all []write) {
 		if !u.IsData() || u.Commit < 0 || e.IsStartup() || e.Worker > f.Workers {
 			continue
 		}
-		w := write{event: u.Event, at: f.Events[u.Commit].At, site: e.Site}
-		if e.Does(trace.Script) { // the site shows whether it was sent by its digest
-			w.site = trace.HashOf("script")
-		}
+		w := write{event: u.Event, commit: u.Commit, at: f.Events[u.Commit].At, site: siteOf(e)}
 		switch {
 		case u.Access != nil:
 			w.executed, w.target, w.name, w.parts = u.At, u.Key.Name, u.Key.Shown, u.Fields
@@ -63,6 +61,14 @@ func (m masks) writesOf(f *facts.Facts) (all []write) {
 		w.isUnread = w.isUnread || slices.Contains(f.Unread, w.target)
 	}
 	return all
+}
+
+// siteOf returns one site for all scripts, because a script's own site shows whether it was sent by its digest.
+func siteOf(e *trace.Event) trace.Hash {
+	if e.Does(trace.Script) {
+		return trace.HashOf("script")
+	}
+	return e.Site
 }
 
 // inSchemas returns a statement's write of each table with the name of a use. Several schemas may have such a table.

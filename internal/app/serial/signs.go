@@ -1,0 +1,125 @@
+package serial
+
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/facts"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// signKind is what a sign shows.
+type signKind int
+
+const (
+	// changed is a lasting write, or a call with an effect.
+	changed signKind = iota
+	// declined is a write that the server has answered, and that has changed nothing.
+	declined
+	printed
+)
+
+// sign is something that a worker does, and by which its work can be recognized.
+type sign struct {
+	kind signKind
+	// site is that of a request. name is the object of a change, or the shape of a line.
+	site trace.Hash
+	name string
+	// isMark is true for a write that only notes that something is done, as SADD does.
+	isMark bool
+}
+
+// whenDeclined returns the sign that the request of a change leaves if it changes nothing.
+func (s sign) whenDeclined() sign { return sign{kind: declined, site: s.site} }
+
+// conduct has the events of one worker, in their order, by their sign.
+type conduct map[sign][]int
+
+// conductOf returns all signs of a worker.
+func (r result) conductOf(worker int) conduct {
+	c := conduct{}
+	add := func(event int, s sign) {
+		if r.Events[event].Worker == worker {
+			c[s] = append(c[s], event)
+		}
+	}
+	for _, w := range r.writes {
+		add(w.event, sign{kind: changed, site: w.site, name: w.object, isMark: r.Events[w.event].Does(trace.Claim)})
+	}
+	for _, h := range r.Holds {
+		if isMarker := !r.LockOf(h).IsLease(); isMarker && len(r.HeldAt(h.Acquire)) > 1 {
+			add(h.Acquire, sign{kind: changed, site: siteOf(&r.Events[h.Acquire]), isMark: true})
+		}
+	}
+	for _, it := range r.all {
+		if it.Kind == trace.LineItem {
+			add(it.Event, sign{kind: printed, name: it.shape})
+		}
+	}
+	for i := range r.Events {
+		switch e := &r.Events[i]; {
+		case e.NoEffect, e.Got(trace.False | trace.Unchanged):
+			add(i, sign{kind: declined, site: siteOf(e)})
+		case e.Kind.IsCall() && e.Write:
+			add(i, sign{kind: changed, site: e.Site})
+		}
+	}
+	for _, events := range c {
+		slices.Sort(events)
+	}
+	return c
+}
+
+// showsWork reports whether a sign of a serial run, which first occurs at an event, is a part of the protected work.
+// The acknowledgment of a job is not: a job that lacks it may well have been done.
+func (m *Model) showsWork(r result, s sign, event int) bool {
+	if s.kind != changed {
+		_, isWork := m.work[s.name]
+		return isWork
+	}
+	isQueue := func(u facts.Use) bool {
+		return u.Verb.Has(trace.Take) && slices.Contains(r.Events[event].Objects, u.Key.Name)
+	}
+	isByClock := m.byClock[write{object: s.name, site: s.site}.kind()]
+	return r.followsLock(event) && !isByClock && !slices.ContainsFunc(r.UsesOfKeys(), isQueue)
+}
+
+// side is where a sign is, seen from its line.
+type side int
+
+const (
+	before side = iota
+	after
+)
+
+// linesWith returns the lines that have a sign on one side, with no other of those lines in between. Threads may print
+// their lines first and then write, so the sign of a further thread belongs to a further line. Both lists are sorted.
+func (r result) linesWith(lines, signs []int, at side) map[int]bool {
+	has, thread := map[int]bool{}, ""
+	for _, event := range signs {
+		i, _ := slices.BinarySearch(lines, event)
+		step := 1
+		if at == after {
+			i, step = i-1, -1
+		}
+		isFurtherThread := r.Events[event].Thread != thread
+		for ; i >= 0 && i < len(lines); i += step {
+			if !has[lines[i]] || !isFurtherThread {
+				has[lines[i]] = true
+				break
+			}
+		}
+		thread = r.Events[event].Thread
+	}
+	return has
+}
+
+// statusesOf returns the statuses of a worker's responses, and the event of the first, or -1.
+func (r result) statusesOf(worker int) (statuses []int, first int) {
+	isResponse := func(e *trace.Event) bool { return e.Worker == worker && e.Kind == trace.Response }
+	for i := range r.Events {
+		if isResponse(&r.Events[i]) {
+			statuses = append(statuses, r.Events[i].Status)
+		}
+	}
+	return statuses, r.Find(isResponse)
+}
