@@ -109,7 +109,7 @@ var table = []Cause{
 		},
 		rules: []rule{
 			when(broken, stored(sharedRelease)), when(broken, stored(foreignRelease)),
-			when(notBroken, stored(deletedInUse)),
+			when(notBroken, stored(deletedInUse)), when(always, stored(lateSharedRelease)),
 		},
 	},
 	{

@@ -156,6 +156,8 @@ func (p *parser) addFault(text string, then Supervision) {
 // isPossible reports whether the runner can execute this combination of faults.
 func (p Plan) isPossible() bool {
 	last := p.Last().Kind
+	// A pause stops the whole of a shared replica, which is the first worker's.
+	pausesReplica := len(p.Faults) > 0 && p.Faults[0].Kind == PauseAfter && p.Faults[0].Worker == 1
 	switch {
 	case len(p.Starts) > MaxWorkers, last == ClockAhead:
 		return false
@@ -168,7 +170,7 @@ func (p Plan) isPossible() bool {
 	case len(p.Faults) > 1:
 		first := p.Faults[0].Kind
 		mayComeFirst := first.HitsWorker() || first.has(leadsPause)
-		return mayComeFirst && last.HitsWorker() && !p.Shared
+		return mayComeFirst && last.HitsWorker() && (!p.Shared || (pausesReplica && last == SlowCall))
 	}
-	return !p.Shared || p.IsCalm() || last == SlowCall
+	return !p.Shared || p.IsCalm() || last == SlowCall || pausesReplica
 }

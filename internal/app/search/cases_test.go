@@ -90,6 +90,8 @@ func (p *program) search(ctx context.Context, args []datadriven.CmdArg, head str
 	found, cases := s.Run(ctx, p.wrap(r))
 	if r.shown == "notices" {
 		r.listed = append(r.listed, notices...)
+	} else if r.shown == "gaps" {
+		r.listed = append(r.listed, describeGaps(cases[0])...)
 	} else if r.shown == "evidence" {
 		r.listed = append(r.listed, describeEvidence(cases[0])...)
 	}
@@ -126,7 +128,9 @@ func describeResult(verdict string, found []*finding.Finding, c judge.Case) []st
 		lines = append(lines, "quick, but complete")
 	}
 	for _, code := range c.Coverage.Omitted {
-		lines = append(lines, "not tested: "+string(code))
+		if !slices.Contains(gaps, code) {
+			lines = append(lines, "not tested: "+string(code))
+		}
 	}
 	return lines
 }
@@ -166,6 +170,7 @@ func parseFlags(args []datadriven.CmdArg) (s search.Search, _ error) {
 		return nil
 	})
 	flags.StringVar(&s.Check, "check", "", "")
+	flags.StringVar(&s.Setup, "setup", "", "")
 	flags.StringVar(&s.Once, "once", "", "")
 	flags.StringVar(&s.Deployment.Server, "server", "", "")
 	flags.Func("lock-key", "", func(key string) error {
@@ -219,7 +224,7 @@ type runner struct {
 	list   *regexp.Regexp
 	parts  *regexp.Regexp
 	listed []string
-	// shown is "notices" or "evidence" if the answer has those.
+	// shown is "notices", "gaps" or "evidence" if the answer has those.
 	shown string
 	err   error
 }

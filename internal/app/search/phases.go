@@ -180,6 +180,7 @@ func (t sharedPhases) table() []row {
 		{name: "steady demand", phase: steadyDemand{p, d}, roles: arriving, quota: uncounted},
 		{name: "waiters in the database", phase: phaseFunc(p.outlastDatabaseWaiters)},
 		{name: "requests in one hold", phase: requestsInHold{p, d}, roles: servers, quota: uncounted},
+		{name: "a pause at one replica", phase: sharedPause{p, d}, roles: servers, quota: uncounted},
 
 		// This is the rest of what a quick pass needs.
 		{name: "second faults", phase: &sequels{planner: p.planner}, skip: isFull, isEarly: true, quota: unshortened},

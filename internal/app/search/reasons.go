@@ -62,7 +62,7 @@ const (
 // The reasons why a search has left something untested.
 const (
 	FailsWithoutFault   judge.Reason = "fails-without-fault"
-	NoInvariant         judge.Reason = "no-invariant"
+	NoInvariant         judge.Reason = judge.NoInvariant
 	PossibleLock        judge.Reason = "possible-lock"
 	RunRemark           judge.Reason = judge.RunRemark
 	EndlessProgram      judge.Reason = "endless-program"
@@ -105,6 +105,22 @@ const (
 	UncheckedLease      judge.Reason = "unchecked-lease"
 	DefaultAnswers      judge.Reason = "default-answers"
 	TooMuchData         judge.Reason = "too-much-data"
+	SharedToken         judge.Reason = "shared-token"
+)
+
+// The kinds of bugs that a search does not find. A pass names those that its program can have.
+const (
+	SerialBugs       judge.Reason = "serial-bugs"
+	HalfUpdate       judge.Reason = "half-update"
+	LostJob          judge.Reason = "lost-job"
+	SlowComputation  judge.Reason = "slow-computation"
+	ThreadRaces      judge.Reason = "thread-races"
+	SharedLockObject judge.Reason = "shared-lock-object"
+	StuckJob         judge.Reason = "stuck-job"
+	StateBehindSetup judge.Reason = "state-behind-setup"
+	CrashAfterLine   judge.Reason = "crash-after-line"
+	SameCause        judge.Reason = "same-cause"
+	SingleFaults     judge.Reason = "single-faults"
 )
 
 const (
@@ -217,6 +233,18 @@ var wording = map[judge.Reason]string{
 	TooMuchData: "the comparison with serial runs: a run has left more than %d keys, rows and lines. " +
 		"Give the program less data",
 
+	SerialBugs:       "a bug that one worker at a time has too: --serial takes it for correct",
+	HalfUpdate:       "half an update of %s: --serial takes it for less work. Add a --check",
+	LostJob:          "a job that a fault loses: --serial takes it for less work. Add a --check",
+	SlowComputation:  "work that computes for longer than its lease of %s: only sleeping takes time",
+	ThreadRaces:      "races in memory: a thread is interrupted only where it waits",
+	SharedLockObject: "a late release of %s by requests that share one lock object",
+	StuckJob:         `a job that a fault leaves for good in a state such as "running"`,
+	StateBehindSetup: "a stuck state that the setup resets: it runs again before each fresh worker",
+	CrashAfterLine:   "a crash between a printed line and the next write: only that write's loss is tried",
+	SameCause:        "a second bug with the cause of a known one: the baseline accepts that too",
+	SingleFaults:     "most pairs of faults: --faults 2 tries a sample",
+
 	FailsWithoutFault: "faults: none was injected, because the %s breaks without one. Fix that first",
 	NoInvariant: "whether the data stays correct: only the locking was judged, " +
 		"because no invariant states what must hold. State one with --once, --check or --serial",
@@ -261,6 +289,7 @@ var wording = map[judge.Reason]string{
 	PatientWaiters: "waiters that give up after more than %s: their polls make a longer pause too costly. " +
 		"Let them poll less often, or give up sooner",
 	MoreStartupFaults: "%d further faults while a replica starts: --faults 2 tries them",
+	SharedToken:       "whether a replica's requests may share one token: a late one has released the next one's %s",
 	NoRevisit:         "a request that returns to a replica: that needs --workers 3, or --scale NAME=3",
 	RecoveryOnServers: "whether a fresh worker gets through a day after a fault: that needs the simulated Redis",
 	RecoveryInRealTime: "why a fresh worker does not get through a day after a fault. That is a bug, " +

@@ -46,6 +46,9 @@ func (d *driver) cases(suspicions []*finding.Finding) []judge.Case {
 	d.found.adoptAcceptedKinds()
 	d.found.name()
 	unknown := whyUnknown(d.program, d.evidence, d.budget, d.found)
+	if !unknown.isSet() {
+		d.noteGaps()
+	}
 	whole := searchCase(d.program, d.evidence, d.budget, unknown)
 	whole.Evidence = d.illustrate(unknown, whole.Repeat)
 	cases := []judge.Case{whole}

@@ -172,11 +172,17 @@ func TestAPassNeedsAHolderThatWorks(t *testing.T) {
 	})
 }
 
+// leavesNothingOut reports whether a pass has only the gaps that a full search of any such job has.
+func leavesNothingOut(r *judge.Report) bool {
+	usual := []judge.Reason{search.SlowComputation, search.CrashAfterLine, search.SingleFaults}
+	return !slices.ContainsFunc(r.NotTested, func(g judge.Gap) bool { return !slices.Contains(usual, g.Code) })
+}
+
 func TestAPassSaysWhatItCovered(t *testing.T) {
 	searchCase{worker: sendsOnce, once: "sent", holds: func(r *judge.Report) bool {
 		c := r.Coverage()
 		const lostReplies = 7 + 3 // three of the runs are repeated with a restart
-		return c.Workers == 2 && c.Requests == 4 && c.Faults["lose-reply"] == lostReplies && len(r.NotTested) == 0
+		return c.Workers == 2 && c.Requests == 4 && c.Faults["lose-reply"] == lostReplies && leavesNothingOut(r)
 	}}.run(t)
 }
 
@@ -242,7 +248,7 @@ func TestCopiesDoNotKeepAnOldClock(t *testing.T) {
 		"in the check": {
 			worker: "if acquire():\n call('SET', 'finished', time.time())\n release()",
 			check:  shellScript("now = time.time()\nassert float(call('GET', 'finished') or 0) <= now"),
-			holds:  func(r *judge.Report) bool { return len(r.Defects) == 0 && len(r.NotTested) == 0 },
+			holds:  func(r *judge.Report) bool { return len(r.Defects) == 0 && leavesNothingOut(r) },
 		},
 	})
 }

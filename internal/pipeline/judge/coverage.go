@@ -49,6 +49,8 @@ type Reason string
 const (
 	// RunRemark is the code of several unrelated sentences.
 	RunRemark Reason = "run-remark"
+	// NoInvariant means that only the locking was judged.
+	NoInvariant Reason = "no-invariant"
 )
 
 // Orders is what the runs without faults have covered of the orders of requests.
