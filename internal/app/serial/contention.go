@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // Workers that meet see things that no serial run shows: a lock that is taken, and a rival that overtakes them. A
@@ -36,6 +38,20 @@ func (r result) followsRefusal(event int) bool {
 	return slices.ContainsFunc(r.Refused, func(refusal int) bool {
 		return refusal < event && r.Events[refusal].Worker == r.Events[event].Worker
 	})
+}
+
+// putsJobBack reports whether a worker that was refused a lock has added to a queue. It then makes more rounds than in
+// any serial run.
+func (r result) putsJobBack() bool {
+	isQueue := map[string]bool{}
+	for _, u := range r.UsesOfKeys() {
+		if u.Verb.Has(trace.Take) {
+			isQueue[u.Key.Name] = true
+		} else if isQueue[u.Key.Name] && r.Events[u.Event].Write && r.followsRefusal(u.Event) {
+			return true
+		}
+	}
+	return false
 }
 
 // isReordered reports whether a worker has overtaken another between taking its job and writing an object. Serial runs

@@ -57,8 +57,8 @@ func (m *Model) countsAttempts(r result, object string) bool {
 
 // repeatedUpdate judges an object that a run has written more often than a peer, by comparing their totals. A balance
 // that was debited twice is wrong. A total that has grown by at most one for each further write is undecided after a
-// fault, because it may count attempts. Writes from several sites are not judged, because they may be the steps of work
-// that was begun again.
+// fault or a requeued job, because it may count attempts. Writes from several sites are not judged, because they may be
+// the steps of work that was begun again.
 func (m *Model) repeatedUpdate(r result, object string, peer reference) *difference {
 	writes := r.writesTo(object)
 	isBlind := func(w write) bool {
@@ -76,7 +76,7 @@ func (m *Model) repeatedUpdate(r result, object string, peer reference) *differe
 	for at, total := range got {
 		switch {
 		case !differ(total, want[at]):
-		case total < want[at], total > want[at]+surplus, len(r.Faults) == 0:
+		case total < want[at], total > want[at]+surplus, len(r.Faults) == 0 && !r.putsJobBack():
 			return r.wrongContents(object, peer)
 		default:
 			doubt = undecided(r.itemsOf(object), "a run has counted further in %s than any serial run, "+
