@@ -32,7 +32,6 @@ var (
 	nameLockFlag = flag.Bool("name-lock", false, "name each program's lock with --lock-key")
 	composedFlag = flag.Bool("composed", true, "TestRates: draw locks from parts, and time zones")
 	reservedFlag = flag.Bool("reserved", false, "allow reserved locks; TestRates gives them to a third of its programs")
-	logsFlag     = flag.Bool("logs", true, "TestSerialRates: each program prints a log")
 	planFlag     = flag.String("plan", "", `TestShow: run only this plan; "witness" is the plan of the model`)
 )
 

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/usage"
 	"github.com/holdfast-io/holdfast/tests/internal/generator"
@@ -22,15 +23,26 @@ const (
 	misused  = "misuse without damage"
 )
 
-// knownAccusation is a correct program that fails. Two of its rounds fall into one second, and in work that recurs, a
-// time in whole seconds is taken for the name of a period.
-const knownAccusation = "bug=none,invariant=serial,length=instant,life=endless,payload=prose,store=hash," +
-	"verify=yes,wait=poll"
-
 // answers counts the verdicts of one class.
 type answers struct{ failed, unknown, passed int }
 
 func (a answers) total() int { return a.failed + a.unknown + a.passed }
+
+func (a answers) with(v generator.Verdict) answers {
+	switch {
+	case v.Fails():
+		a.failed++
+	case v.Unknown != "":
+		a.unknown++
+	default:
+		a.passed++
+	}
+	return a
+}
+
+func (a answers) String() string {
+	return fmt.Sprintf("%d fail, %d are unknown, %d pass", a.failed, a.unknown, a.passed)
+}
 
 func classOf(r generator.Result) string {
 	switch {
@@ -50,20 +62,10 @@ func (t tester) countSerialVerdicts(specs iter.Seq[program.Spec], n int) map[str
 	g, counts := t.grader(mode{quick: true, first: true}), map[string]answers{}
 	for r := range sample(g.GradeAlone, specs, n) {
 		class := classOf(r)
-		count := counts[class]
-		switch {
-		case r.Verdict.Fails():
-			count.failed++
-		case r.Verdict.Unknown != "":
-			count.unknown++
-		default:
-			count.passed++
-		}
-		counts[class] = count
+		counts[class] = counts[class].with(r.Verdict)
 		printIfWrong(class, g, r)
-		isAccused := r.Grade == generator.Accused || r.Grade == generator.Mislabelled
-		if isKnown := r.Spec.String() == knownAccusation; isAccused != isKnown {
-			t.Errorf("%s; is the known accusation: %v", r, isKnown)
+		if r.Grade == generator.Accused || r.Grade == generator.Mislabelled {
+			t.Error(r)
 		}
 		bare := r.Spec
 		bare.Invariant = program.None
@@ -99,20 +101,52 @@ func TestFixedSerialPrograms(test *testing.T) {
 func TestSerialRates(test *testing.T) {
 	t := newTester(test)
 	began := usage.CPU()
-	draw := generator.SerialPrograms
-	if *logsFlag {
-		draw = generator.LoggingPrograms
-	}
-	counts := t.countSerialVerdicts(t.selection(draw), *programsFlag)
-	for _, class := range []string{repeated, halved, misused, correct} {
-		a := counts[class]
-		fmt.Printf("%s: %d fail, %d are unknown, %d pass\n", class, a.failed, a.unknown, a.passed)
-	}
-	fmt.Printf("They took %.0f CPU seconds\n", (usage.CPU() - began).Seconds())
-	if len(counts) == 0 {
-		t.Fatal("no program with a known answer was selected")
-	}
+	counts := t.countSerialVerdicts(t.selection(generator.SerialPrograms), *programsFlag)
+	t.printAnswers(counts, usage.CPU()-began)
 	if a := counts[repeated]; 100*a.passed > quickTolerance*a.total() {
 		t.Errorf("%d of %d programs with damage pass, want at most %d%%", a.passed, a.total(), quickTolerance)
 	}
+}
+
+// TestSerialWithLogs demands that a log neither accuses a correct program nor hides a bug. A program with a wrong
+// verdict gets a second search, without its log.
+func TestSerialWithLogs(test *testing.T) {
+	t := newTester(test)
+	began := usage.CPU()
+	g, counts := t.grader(mode{quick: true, first: true}), map[string]answers{}
+	for logged := range sample(g.GradeAlone, t.selection(generator.LoggingPrograms), *programsFlag) {
+		class := classOf(logged)
+		counts[class] = counts[class].with(logged.Verdict)
+		if logged.Verdict.Unknown == "" && logged.Verdict.Fails() == (class != correct) {
+			continue
+		}
+		silent := g.GradeAlone(withoutLog(logged.Spec))
+		fmt.Printf("%s: %s\n  without the log: %s\n", class, logged, silent.Grade)
+		if class == correct && logged.Verdict.Fails() {
+			t.Errorf("a correct program fails: %s", showCommand(logged.Spec))
+		}
+		if logged.Grade == generator.FalsePass && silent.Grade != generator.FalsePass {
+			t.Errorf("a log hides a bug: %s", showCommand(logged.Spec))
+		}
+	}
+	t.printAnswers(counts, usage.CPU()-began)
+}
+
+// withoutLog returns the same program without its log. It stays a command, as every program with a log is.
+func withoutLog(s program.Spec) program.Spec {
+	s.Log = program.None
+	if s.Form == program.Function {
+		s.Form = program.Command
+	}
+	return s
+}
+
+func (t tester) printAnswers(counts map[string]answers, cost time.Duration) {
+	if len(counts) == 0 {
+		t.Fatal("no program with a known answer was selected")
+	}
+	for _, class := range []string{repeated, halved, misused, correct} {
+		fmt.Printf("%s: %s\n", class, counts[class])
+	}
+	fmt.Printf("They took %.0f CPU seconds\n", cost.Seconds())
 }
