@@ -70,7 +70,7 @@ func (u Use) changes() bool {
 	if u.Access == nil {
 		return u.Writes && u.Commit >= 0
 	}
-	return u.changesKey() && !u.Verb.Has(trace.Read)
+	return u.changesKey()
 }
 
 // isTaken reports whether a use takes an element out of a key, as from a queue. Any worker may do that.
@@ -297,9 +297,9 @@ func observedLocks(all map[string]*exclusion) map[string]Observed {
 		var lock Observed
 		if !x.isShared {
 			lock.Acquires = slices.Sorted(slices.Values(x.acquires))
-		}
-		if x.leavesRecord && !x.isShared {
-			lock.Releases = x.releases()
+			if x.leavesRecord {
+				lock.Releases = x.releases()
+			}
 		}
 		for _, other := range slices.Sorted(slices.Values(patterns)) {
 			if other != pattern && all[other].accompanies(x) {
@@ -325,7 +325,7 @@ func (x *exclusion) accompanies(lock *exclusion) bool {
 			return false
 		}
 	}
-	return x.first.At == lock.first.At && x.first.Event == lock.first.Event
+	return x.first.order(lock.first) == 0
 }
 
 // UnexplainedLocks names the tables and files that keep rivals out, if the program has no recognized lock.

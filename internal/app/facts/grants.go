@@ -66,8 +66,7 @@ func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
 		return false
 	}
 	all := signatures(f.Trace, u)
-	isRelease := slices.Contains(lock.Releases, all[0]) || slices.Contains(lock.Releases, all[1])
-	s.isReleased = isRelease && u.leavesRecord()
+	s.isReleased = u.Exists() && (slices.Contains(lock.Releases, all[0]) || slices.Contains(lock.Releases, all[1]))
 	isHolder := func(h *Hold) bool { return h.Worker == f.workerOf(u) && !h.isOverdue(a.At) }
 	keepsTokens := slices.Equal(a.Tokens, u.before.Tokens)
 	return keepsTokens && slices.Contains(lock.Acquires, all[0]) && !slices.ContainsFunc(s.holds, isHolder)

@@ -269,11 +269,12 @@ func (f *Facts) AsksAfterLoss(h *Hold) bool {
 		if e.At >= until && len(tokens) == 0 {
 			break
 		}
-		meansThisHold := e.At < until || slices.Contains(e.Tokens, tokens[0])
+		hasToken := len(tokens) > 0 && slices.Contains(e.Tokens, tokens[0])
+		meansThisHold := e.At < until || hasToken
 		if e.Worker == h.Worker && e.End() > h.To && f.AsksAbout(h, i) && meansThisHold {
 			// Two acquires with binary arguments do not have the same shape.
 			isAcquire := f.AnyHold(func(next *Hold) bool { return next.Acquire == i && next.Token != h.Token })
-			return !isAcquire || (len(tokens) > 0 && slices.Contains(e.Tokens, tokens[0]))
+			return !isAcquire || hasToken
 		}
 	}
 	return false
