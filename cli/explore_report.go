@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/campaign/explore"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/text"
 	"github.com/holdfast-io/holdfast/reports"
 )
@@ -106,7 +107,10 @@ func exploreMarkdown(w io.Writer, f *explore.Findings) error {
 			if g.Repeat != "" {
 				repeat = "`" + g.Repeat + "`"
 			}
-			cells := []string{fmt.Sprint(from + i), string(g.Severity), g.Check, g.Kind, g.Cause, fmt.Sprint(g.Plans), what, repeat}
+			cells := []string{
+				fmt.Sprint(from + i), string(g.Severity), g.Check, checks.DisplayName(g.Kind), g.Cause,
+				fmt.Sprint(g.Plans), what, repeat,
+			}
 			for j := range cells {
 				cells[j] = strings.ReplaceAll(reports.Printable(cells[j]), "|", "\\|")
 			}

@@ -131,7 +131,11 @@ func violationNames(d judge.Defect) string {
 		return Gravity(check)
 	}
 	effects := slices.SortedStableFunc(slices.Values(d.Effects), func(a, b string) int { return cmp.Compare(gravity(a), gravity(b)) })
-	return strings.Join(append([]string{d.Name()}, effects[:min(len(effects), maxEffects)]...), ", ")
+	names := []string{checks.DisplayName(d.Name())}
+	for _, effect := range effects[:min(len(effects), maxEffects)] {
+		names = append(names, checks.DisplayName(effect))
+	}
+	return strings.Join(names, ", ")
 }
 
 // scenarioList returns, for example, "slow-work and 10 more".

@@ -62,8 +62,8 @@ func Explain(r Run) []Explained {
 func explain(r Run, c Cause, expected bool) Explained {
 	source := shownSource(c.Found)
 	x := Explained{
-		Check: c.Check, Name: c.Name(), Severity: c.Severity(), Title: c.Title(), Expected: expected, Steps: c.Found.Schedule,
-		Source: source, Calls: source.Calls,
+		Check: c.Check, Name: checks.DisplayName(c.Name()), Severity: c.Severity(), Title: c.Title(),
+		Expected: expected, Steps: c.Found.Schedule, Source: source, Calls: source.Calls,
 		Sentence: upper(sentence(c.Found)), Shown: howShown(c.Found), Do: c.Advice(),
 	}
 	if x.Severity == checks.Bug && c.Check != checks.Conduct && c.Check != judge.LeakCheck && !classified(r) {
@@ -167,7 +167,8 @@ func Remarks(r Run) []string {
 			count[v.Kind] += 1 + v.Unlisted
 		}
 		for _, kind := range kinds {
-			all = append(all, fmt.Sprintf("%s: %s%s: %s", c.Name, kind, text.Times(count[kind]), first[kind]))
+			name := c.Name + ": " + checks.DisplayName(kind)
+			all = append(all, fmt.Sprintf("%s%s: %s", name, text.Times(count[kind]), first[kind]))
 		}
 	}
 	return all

@@ -271,7 +271,7 @@ func describeFinding(f Finding) string {
 	case "pass":
 		return s + ", a violation is expected and was not seen"
 	}
-	return s + ", " + clip(cmp.Or(f.Cause, f.Kind))
+	return s + ", " + clip(cmp.Or(f.Cause, checks.DisplayName(f.Kind)))
 }
 
 // whyVanished says what became of a baseline entry that no run shows any more.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/text"
 )
@@ -106,7 +107,7 @@ func (g *Gate) defectTable() block {
 	for _, d := range g.Defects {
 		state := strings.TrimSuffix(string(d.State)+": "+g.note(d), ": ")
 		bl.rows = append(bl.rows, fmt.Sprintf("| **%s** | %s | %s | %s | %s | %s | %s |", cell(string(d.Severity)), cell(state), cell(d.Lock),
-			cell(d.Title), cell(sourceLine(d.Violation)), cell(d.Name()), cell(scenarioList(d))))
+			cell(d.Title), cell(sourceLine(d.Violation)), cell(checks.DisplayName(d.Name())), cell(scenarioList(d))))
 	}
 	return bl
 }

@@ -121,7 +121,7 @@ func bySeverity(results []checker.Result) []checker.Result {
 
 // String returns the violation as one list item: "exclusion: overrun (limit): c2 was ...".
 func (t Told) String() string {
-	s := checks.Name(t.Check, cmp.Or(t.Kind, t.Check))
+	s := checks.DisplayName(checks.Name(t.Check, cmp.Or(t.Kind, t.Check)))
 	if t.Severity != "" {
 		s += " (" + string(t.Severity) + ")"
 	}

@@ -84,8 +84,10 @@ func FirstLine(s string) string { return judge.FirstLine(s) }
 func WhyFailed(err string) string { return judge.WhyFailed(err) }
 
 var (
-	kindOf     = judge.KindOf
-	kindPhrase = judge.NameOf
-	firstLine  = judge.FirstLine
-	sentence   = judge.Sentence
+	kindOf    = judge.KindOf
+	firstLine = judge.FirstLine
+	sentence  = judge.Sentence
 )
+
+// kindPhrase returns the check and the kind of a result, as reports print them.
+func kindPhrase(r checker.Result) string { return checks.DisplayName(judge.NameOf(r)) }

@@ -13,8 +13,16 @@ import (
 // expected, since a harness failure proves nothing about a lock.
 var verdicts = []string{"pass", "violation", "unknown", "any"}
 
-// values returns what may be expected of a check.
-func values(check string) []string { return append(slices.Clone(verdicts), checks.Of(check).Kinds...) }
+// values returns what may be expected of a check. A kind may be written as reports print it, or as files store it.
+func values(check string) []string {
+	all := append(slices.Clone(verdicts), checks.Of(check).Kinds...)
+	for _, kind := range checks.Of(check).Kinds {
+		if displayed := checks.DisplayName(kind); displayed != kind {
+			all = append(all, displayed)
+		}
+	}
+	return all
+}
 
 // decodeYAML reads either form: a flat map from checks to values, which holds
 // for all locks, or a map from locks to such maps.
@@ -57,7 +65,7 @@ func (d *decoder) expectation(path string, pairs []pair) map[string]string {
 			continue
 		}
 		if d.word(at, s, values(p.key)) {
-			out[p.key] = s
+			out[p.key] = checks.StoredKind(s)
 		}
 	}
 	return out

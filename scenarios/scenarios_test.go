@@ -411,6 +411,8 @@ func TestExpectedOf(t *testing.T) {
 		want       m
 	}{
 		{flat, "basic", m{"updates": "violation"}},
+		{"expect: {ownership: foreign-delete}\n", "basic", m{"ownership": "foreign-delete"}},
+		{"expect: {ownership: foreign-release}\n", "basic", m{"ownership": "foreign-delete"}},
 		{flat, "basic+fence", m{"updates": "violation"}},
 		{flat, "reference", m{}},
 		{flat, "mutant:no-ttl", m{}},

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/family"
@@ -187,8 +188,10 @@ func newContent(r reports.Run) content {
 	}
 	c.Grounds, c.Leaks, c.Remarks = displayTexts(s.Grounds), displayTexts(r.Leaks), displayTexts(reports.Remarks(r))
 	for i, v := range s.Violations {
-		c.Violations = append(c.Violations, violation{Number: i + 1, Index: i, Check: displayText(v.Check), Kind: displayText(v.Kind),
-			Severity: displayText(string(v.Severity)), Sentence: displayText(v.Sentence), Ops: v.Ops, More: v.More})
+		c.Violations = append(c.Violations, violation{
+			Number: i + 1, Index: i, Check: displayText(v.Check), Kind: displayText(checks.DisplayName(v.Kind)),
+			Severity: displayText(string(v.Severity)), Sentence: displayText(v.Sentence), Ops: v.Ops, More: v.More,
+		})
 	}
 	for _, a := range s.Checks {
 		k := check{Name: displayText(a.Name), Answer: displayText(a.Answer), Class: classOf(a.Verdict), Expected: displayText(a.Expected), Reason: displayText(a.Reason)}

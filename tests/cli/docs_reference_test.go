@@ -106,9 +106,10 @@ func TestEveryCheckIsExplained(t *testing.T) {
 	kinds := map[string][]string{}
 	for _, name := range describedKinds(t) {
 		check, kind, _ := strings.Cut(name, ": ")
-		kinds[check] = append(kinds[check], kind)
+		kinds[check] = append(kinds[check], checks.DisplayName(kind))
 	}
 	for _, name := range order {
+		slices.Sort(kinds[name])
 		if got := captures("(?m)^- `([a-z-]+)`", sections[name]); !slices.Equal(got, kinds[name]) {
 			t.Errorf("docs/reference/checks.md lists the kinds %v for %s, want %v", got, name, kinds[name])
 		}

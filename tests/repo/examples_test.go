@@ -46,7 +46,7 @@ func TestExampleFails(t *testing.T) {
 	}
 	wantAll(t, text.String(),
 		"--- PASS: TestBuggyLocker/calm", "--- FAIL: TestBuggyLocker/slow-work", "--- SKIP: TestBuggyLocker/partition-holder",
-		"see the report: ownership: foreign-delete", "FAILED  1 bug", "BUG  release deletes another client's lock",
+		"see the report: ownership: foreign-release", "FAILED  1 bug", "BUG  release deletes another client's lock",
 		"at buggy.go:10 BuggyLocker.Unlock", "updates: lost-update in slow-work", "> 15.004s  c1  DEL orders:orders -> 1, deletes c3's key",
 		"Fix:    Compare the token", "HOLDFAST_SEED=1 go test -run '^TestBuggyLocker$/^slow-work$' -v -artifacts example.com/orders")
 	hashes, pages := map[string]int{}, 0

@@ -168,7 +168,8 @@ func (s *session) markSubtests() {
 		}
 		switch gaps := s.report.Gaps(c); {
 		case c.Status == judge.CaseFailed:
-			sub.skip, conclusive[sub] = "see the report: "+checks.Name(c.Findings[0].Check, c.Findings[0].Kind), true
+			name := checks.DisplayName(checks.Name(c.Findings[0].Check, c.Findings[0].Kind))
+			sub.skip, conclusive[sub] = "see the report: "+name, true
 		case slices.ContainsFunc(gaps, func(g judge.Gap) bool { return g.State == judge.New }):
 			sub.t.Fail()
 		case len(gaps) > 0 && !conclusive[sub]:

@@ -85,7 +85,7 @@ func compare(results []checker.Result, expected map[string]string) []mismatch {
 		}
 		violated, text := r.Verdict == checker.Violation, describe(r)
 		if named || violated {
-			text = fmt.Sprintf("expected %s, got %s", cmp.Or(want, "no violation"), text)
+			text = fmt.Sprintf("expected %s, got %s", cmp.Or(checks.DisplayName(want), "no violation"), text)
 		}
 		out = append(out, mismatch{
 			text: r.Name + ": " + text, definite: violated || r.Verdict == checker.Pass && covered, unexpected: violated, result: r,
@@ -121,7 +121,7 @@ func met(r checker.Result, want string) bool {
 // describe returns a check's kind of violation, or its verdict with the reason.
 func describe(r checker.Result) string {
 	if r.Verdict == checker.Violation {
-		return KindOf(r)
+		return checks.DisplayName(KindOf(r))
 	}
 	verdict := string(r.Verdict)
 	if !r.Applies {
