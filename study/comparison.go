@@ -124,7 +124,12 @@ func (c *comparison) choices() {
 	}
 	c.table([]string{"if ...", "choose", "evidence from the runs"}, [][]string{
 		{"two simultaneous holders only waste work", listed(quick), fmt.Sprintf("an acquire takes at most %d times as long as with the fastest system", quickEnough)},
-		{"they cause damage, and the resource can reject stale fencing tokens", listed(sound), "no fenced write was lost, and no token repeated or decreased under any fault"},
+		{
+			"they cause damage, and the resource can reject stale fencing tokens",
+			listed(sound),
+			"no fenced write was lost, and no token repeated or decreased under the faults that " +
+				"[could be injected](#not-tested)",
+		},
 		{
 			"they cause damage, and the resource cannot check tokens",
 			listed(steady) + ", and keep the holder's work shorter than its lease",
@@ -320,7 +325,8 @@ func (c *comparison) fences() {
 // availability writes the table of the longest times without a grant.
 func (c *comparison) availability() {
 	c.heading(2, "How long the lock is unavailable")
-	c.text("The longest time between two grants, in seconds (median of the runs). An unreleased lease must expire first, so most faults cost at least about one TTL.")
+	c.text("The longest time between two grants, in seconds (median of the runs). A fault that leaves a lease " +
+		"unreleased costs at least about one TTL, because that lease must expire first.")
 	columns := []faultCase{faultCases()[3], faultCases()[4], faultCases()[2]}
 	head := []string{"system"}
 	for _, t := range columns {

@@ -100,7 +100,8 @@ func (p *page) introduction(seeds int) {
 			"moment. They do not estimate how often such a fault happens in production.**",
 		"**Two holders**: two clients believed at the same time that they held the lock. **A lost write**: the resource accepted "+
 			"a write from a client that had not read the latest version.",
-		"`redlock` is the published algorithm, but for its reused value. `redlock-telling` also gives its holder a deadline a tenth of the TTL before "+
+		"`redlock` is the published algorithm, except that it reuses its value, asks the nodes in turn, and has no "+
+			"drift allowance. `redlock-telling` also gives its holder a deadline a tenth of the TTL before "+
 			"expiry; `redlock-bare` and the `redlock-without-...` variants omit safeguards. `basic` is the common single-Redis lock, "+
 			"and `reference` is a correct one that renews its lease and notifies its holder when it expires. `+fence` adds fencing tokens.",
 		"To reproduce any row, run `holdfast run SCENARIO --lock LOCK`. Third-party locks and `holdfast study` "+

@@ -192,7 +192,7 @@ func antirezClaims() []Claim {
 				on("kleppmann-gc-pause", "redlock", Harm, Always),
 				on("kleppmann-gc-pause", "reference", Harm, Always),
 			},
-			Shows: "All six locks lose an update under the same pause, including the two that renew their leases.",
+			Shows: "All six locks lose an update under the same pause, including the three that renew their leases.",
 			Right: "antirez. Kleppmann's example also applies to any lease-based lock; they draw different conclusions from it.",
 		},
 		{

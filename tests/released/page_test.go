@@ -66,7 +66,7 @@ func where(meets func(bug) bool) []bug {
 func count() string {
 	found, quickly := where(bug.isFound), where(bug.isFoundQuickly)
 	known := where(bug.isFoundAndKnown)
-	return fmt.Sprintf("%d of %d bugs, %d with `--quick`; %d were known beforehand",
+	return fmt.Sprintf("%d of %d bugs, %d with `--quick`. Of those that it finds, %d were known beforehand",
 		len(found), len(bugs), len(quickly), len(known))
 }
 
