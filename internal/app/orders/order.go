@@ -2,7 +2,9 @@
 //
 // [Predict] covers all orders with few runs, where the effect of a request can be predicted.
 // [Reverse] tries the orders of conflicting requests, and works for any program. Neither judges a
-// run, so a wrong prediction can hide a bug but cannot invent one.
+// run, so a wrong prediction can hide a bug but cannot invent one. A prediction counts as complete
+// only if its walk through the orders has ended and no run has contradicted it. It assigns a line of
+// output to the request before it.
 package orders
 
 import (

@@ -8,6 +8,9 @@
 //
 // The driver runs the table of phases in phases.go. It passes their plans to the executor, each failing run to the
 // confirmer, and everything else to the evidence, from which whyUnknown makes the verdict.
+//
+// Shards divide the runs with a fault, and each makes the calm runs. Only the first shard searches the orders of
+// requests, because each of those runs follows from the runs before it.
 package search
 
 import (
