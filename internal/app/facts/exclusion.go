@@ -73,6 +73,9 @@ func (u Use) changes() bool {
 	return u.changesKey()
 }
 
+// mayRenew reports whether a change may have begun a new lease.
+func (u Use) mayRenew() bool { return u.Access == nil || u.PTTL > 0 || u.Time != 0 }
+
 // isTaken reports whether a use takes an element out of a key, as from a queue. Any worker may do that.
 func (u Use) isTaken() bool { return u.Access != nil && u.Verb.Has(trace.Take) }
 
@@ -124,7 +127,9 @@ func (x *exclusion) add(c *contest) {
 			x.isShared = x.isShared || (own > 0 && c.joins(c.changes[i+1], change))
 		}
 		isHeld := c.acquires(change) || goesOn || refuses
-		if wasCutShort := c.Exit(c.worker(change)).Stopped && own < 0; wasCutShort && !isHeld {
+		// The end of the run may have come between two renewals.
+		wasCutShort := i == len(c.changes)-1 && c.Exit(c.worker(change)).Stopped
+		if wasCutShort && !isHeld && change.mayRenew() {
 			continue
 		}
 		for _, signature := range signatures(c.Trace, change) {
