@@ -30,6 +30,14 @@ func (p *Profile) ForRuns() *Profile {
 		l.Exclusive, l.RefusesSecond, l.Overruns, l.EndsEarly = false, false, false, false
 		q.Locks[pattern] = l
 	}
+	q.Observed = map[string]Observed{}
+	for pattern, observed := range p.Observed {
+		lock, isLock := p.Locks[pattern]
+		isPlain := lock.Conditional && len(observed.Releases)+len(observed.With) == 0 // its requests show its holds
+		if isLock && !isPlain {
+			q.Observed[pattern] = observed
+		}
+	}
 	for pattern, other := range p.Others {
 		q.Others[pattern] = Other{Role: other.Role}
 	}
