@@ -169,7 +169,7 @@ func (s *Suite) automaticJobs(locks Locks) ([]Job, error) {
 		lock.Topology = cmp.Or(e.Topology, lock.Topology)
 		names := auto.Scenarios(lock)
 		if s.Quick {
-			names = auto.QuickScenarios()
+			names = auto.QuickScenarios(lock)
 		}
 		if n := len(jobs) + len(names)*e.Seeds; n > MaxRuns {
 			return nil, tooManyRuns(n)

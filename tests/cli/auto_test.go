@@ -40,6 +40,14 @@ func TestAutoThresholdBaselineAndShards(t *testing.T) {
 	}
 }
 
+// A release that compares and deletes in two steps is wrong only if its client is paused between them.
+func TestTheQuickGateFindsAReleaseInTwoSteps(t *testing.T) {
+	r := programIn(t, t.TempDir(), nil, "gate", "--quick", "--lock", "release-get-then-del", "--quiet")
+	if r.code != reports.ExitViolation || !strings.Contains(r.out, "pause-inside-release") {
+		t.Errorf("exit code %d:\n%s%s", r.code, r.out, r.errs)
+	}
+}
+
 func TestAutoUsageErrors(t *testing.T) {
 	for want, args := range map[string][]string{
 		"name it with --lock":   {"gate", "--suite", "auto"},

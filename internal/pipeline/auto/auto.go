@@ -98,8 +98,16 @@ func Scenarios(lock impl.Spec) []string {
 	return names
 }
 
-// QuickScenarios returns the scenarios of a quick gate. Its directed plans stand in for most others.
-func QuickScenarios() []string { return []string{"calm", "slow-work", "holder-dies"} }
+// QuickScenarios returns the scenarios of a quick gate. Its directed plans stand in for most others, but none of them
+// pauses between the two steps of a release.
+func QuickScenarios(lock impl.Spec) []string {
+	const insideRelease = "pause-inside-release"
+	names := []string{"calm", "slow-work", "holder-dies"}
+	if slices.Contains(Scenarios(lock), insideRelease) {
+		names = append(names, insideRelease)
+	}
+	return names
+}
 
 func reentrant(lock impl.Spec) bool { return lock.Promises.Reentrant == "yes" }
 
