@@ -53,7 +53,7 @@ type App struct {
 	DataKeys []string
 	// ShowLimits also prints the schedule of each design limit.
 	ShowLimits bool
-	// Quick runs only the plans that find nearly all bugs, about 80 runs at most. With a Budget, further plans
+	// Quick runs only the plans that find most bugs, about 80 runs at most. With a Budget, further plans
 	// follow until it is spent, and the test still passes. HOLDFAST_QUICK=1 sets it for all tests.
 	Quick bool
 	// First stops the search at the first finding that fails the test.

@@ -58,7 +58,7 @@ func Languages() []Language {
 	}, {
 		Name: "python", Install: "pip install redis pytest",
 		file: "redis-py.yaml", program: "redis_py.py",
-		Package:     "pip install ./holdfast-*.whl",
+		Package:     "pip install ./holdfast-*.whl   # or, with a clone: export PYTHONPATH=CLONE/packages/python/src",
 		programPath: "{{.Word}}_adapter.py", command: "python3 {{.Word}}_adapter.py",
 		test: "test_{{.Word}}_holdfast.py", runTest: "pytest test_{{.Word}}_holdfast.py",
 	}, {

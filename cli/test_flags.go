@@ -104,7 +104,7 @@ func (f *testFlags) add(cmd *cobra.Command) {
 		"pattern of the keys that are not locks, although they are used like locks (repeatable)")
 	fl.BoolVar(&f.Limits, "show-limits", false, "also print the schedule of each design limit")
 	fl.BoolVar(&f.Quick, "quick", false,
-		"run only the plans that find nearly all bugs, about 80 runs at most; with --budget, go on until it is spent")
+		"run only the plans that find most bugs, about 80 runs at most; with --budget, go on until it is spent")
 	fl.BoolVar(&f.First, "first", false, firstUsage)
 	fl.Uint64Var(&f.Seed, "seed", options.DefaultSeed, "seed of all latencies and random numbers")
 	fl.StringVar(&f.plan, "plan", "", "run only this plan, as a finding's Replay line gives it")

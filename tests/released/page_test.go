@@ -43,7 +43,7 @@ func TestTrackRecordPage(t *testing.T) {
 	}
 	for _, figure := range []string{
 		fmt.Sprintf("It finds %d of [%d selected bugs", len(where(bug.isFound)), len(bugs)),
-		fmt.Sprintf("of which %d were known beforehand", len(where(bug.isFoundAndKnown))),
+		fmt.Sprintf("Of those that it finds, %d were known beforehand", len(where(bug.isFoundAndKnown))),
 	} {
 		if !strings.Contains(string(readme), figure) {
 			t.Errorf("the figures of README.md must have %q", figure)

@@ -93,7 +93,7 @@ type Options struct {
 	Orders int `option:"orders"`
 	// Faults is 2 to try pairs of faults anywhere.
 	Faults int `option:"faults"`
-	// Quick limits the search to the plans that find nearly all bugs. With a Budget, further plans follow.
+	// Quick limits the search to the plans that find most bugs. With a Budget, further plans follow.
 	Quick bool `option:"quick"`
 	// First ends the search at the first finding that fails it.
 	First bool `option:"first"`

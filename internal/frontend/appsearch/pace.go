@@ -209,7 +209,7 @@ func (p *pace) remedies(occasion string) (all []string) {
 	}
 	canClone := len(o.Real) > 0 && !slices.ContainsFunc(o.Real, isOther) && !p.inProcess && len(p.files) == 0
 	add(occasion == isOverBudget, "budget", "with more time lets the search finish")
-	add(!o.Quick, "quick", "runs only the plans that find nearly all bugs")
+	add(!o.Quick, "quick", "runs only the plans that find most bugs")
 	add(canClone && !o.CloneDatabases, "migrate", "uses all cores, whereas runs on one database are sequential")
 	add(p.endless, "for", "with a shorter time shortens every run")
 	add(o.Faults > 1, "faults", "1 leaves out the pairs of faults")

@@ -110,12 +110,12 @@ func (s *Search) Verdict(ctx context.Context, b Bounds) *Result {
 	return r
 }
 
-// reasonOf returns the first line of an error, since that of a panic has a stack.
+// reasonOf shortens an error to one line, since that of a panic or of an adapter has a stack.
 func reasonOf(ctx context.Context, err error) string {
 	if ctx.Err() != nil {
 		return "interrupted"
 	}
-	return judge.FirstLine(err.Error())
+	return judge.WhyFailed(err.Error())
 }
 
 // addCaveats states what the answer assumes, and what was left out.

@@ -137,7 +137,7 @@ export interface App<Step = Command | (() => unknown)> extends CommonOptions {
   serial?: boolean
   /** Regular expressions for the keys, tables, files, lines and calls that may differ from that. */
   serialIgnore?: string[]
-  /** Runs only the plans that find nearly all bugs. With a budget, further plans follow until it is spent. */
+  /** Runs only the plans that find most bugs. With a budget, further plans follow until it is spent. */
   quick?: boolean
   /** The limit of the runs that search the orders of requests. Default: 60. */
   orders?: number

@@ -184,7 +184,7 @@ public final class App extends Options<App> {
         return flag("fenced", true);
     }
 
-    /** Runs only the plans that find nearly all bugs. With a budget, further plans follow until it is spent. */
+    /** Runs only the plans that find most bugs. With a budget, further plans follow until it is spent. */
     public App quick() {
         return flag("quick", true);
     }
