@@ -152,9 +152,9 @@ type contest struct {
 // newContest needs the releases that earlier runs have shown, because a worker may begin with one by mistake.
 func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest {
 	c := &contest{Trace: t, acquiring: map[trace.Hash]bool{}}
-	isOnObject := map[int]bool{}
+	useAt := map[int]Use{}
 	for _, u := range uses {
-		isOnObject[u.Event] = true
+		useAt[u.Event] = u
 		if u.changes() {
 			c.changes = append(c.changes, u)
 		}
@@ -171,7 +171,7 @@ func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest
 				attempts[stepAt(t, u.Event)], attempts[t.Events[u.Event].Site] = true, true
 			}
 		}
-		if i := c.firstWork(acquire.Event, isOnObject); i >= 0 {
+		if i := c.firstWork(acquire.Event, useAt); i >= 0 {
 			work[stepAt(t, i)] = true
 		}
 	}
@@ -214,17 +214,22 @@ func (c *contest) following(request int) iter.Seq[int] {
 }
 
 // firstWork returns a worker's next request about another object, or else its next line. Without either, only its next
-// request about the same object shows that it has got in. It is -1 if there is none.
-func (c *contest) firstWork(acquire int, isOnObject map[int]bool) int {
-	line, own := -1, -1
+// request about the same object shows that it has got in. It is -1 if there is none. What the worker does after it
+// has removed the key, such as its next job, is no work of this hold.
+func (c *contest) firstWork(acquire int, useAt map[int]Use) int {
+	line, own, isOver := -1, -1, false
 	for i := range c.following(acquire) {
+		u, isOnObject := useAt[i]
 		switch e := &c.Events[i]; {
-		case e.IsRequest() && !isOnObject[i] && (len(e.Objects) > 0 || e.Kind.IsCall()):
+		case isOnObject:
+			if own < 0 && stepAt(c.Trace, i) != stepAt(c.Trace, acquire) {
+				own = i
+			}
+			isOver = isOver || (u.Access != nil && !u.Exists())
+		case e.IsRequest() && !isOver && (len(e.Objects) > 0 || e.Kind.IsCall()):
 			return i
-		case e.Kind == trace.Output && line < 0:
+		case e.Kind == trace.Output && line < 0 && !isOver:
 			line = i
-		case isOnObject[i] && own < 0 && stepAt(c.Trace, i) != stepAt(c.Trace, acquire):
-			own = i
 		}
 	}
 	if line < 0 {
