@@ -27,8 +27,7 @@ type Leak struct {
 
 // Leak returns the first leak of a run, or nil.
 func (f *Facts) Leak() *Leak {
-	isDisturbed := !f.Calm && (!f.Ordered || len(f.Faults) > 0)
-	if isDisturbed || f.Unattributed {
+	if !f.Calm || f.Unattributed { // an order may hold a worker up until its own timeout has ended
 		return nil
 	}
 	for _, h := range f.Holds {
