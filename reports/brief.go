@@ -3,7 +3,6 @@ package reports
 import (
 	"io"
 
-	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/history"
 	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 )
@@ -37,7 +36,7 @@ func (b Brief) Text(w io.Writer) error {
 			d.Violation.Schedule = nil
 		}
 		if b.Line {
-			p.add(Printable("VIOLATION  " + checks.DisplayName(c.Name()) + "   " + c.Line()))
+			p.add(Printable("VIOLATION  " + c.Name() + "   " + c.Line()))
 		} else {
 			p.defect(d)
 		}

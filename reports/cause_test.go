@@ -59,8 +59,8 @@ func TestBrief(t *testing.T) {
 	}{
 		{Brief{Run: run}, 8, "  > 0.002s  c1  DEL k -> 1  lock.go:7\n"},
 		{Brief{Run: shownBy(checker.Shown{Tried: "c1 dies", Check: checks.Liveness, Seen: "nobody got it"})}, 6, "c1 dies. Nobody got it"},
-		{Brief{Run: run, Short: true}, 7, "VIOLATION ownership: foreign-release, exclusion: broken in calm"},
-		{Brief{Run: run, Short: true, Line: true}, 1, "VIOLATION  ownership: foreign-release   lock.go:7 (*Lock).Unlock"},
+		{Brief{Run: run, Short: true}, 7, "VIOLATION ownership: foreign-delete, exclusion: broken in calm, cause: foreign-release"},
+		{Brief{Run: run, Short: true, Line: true}, 1, "VIOLATION  ownership: foreign-delete   lock.go:7 (*Lock).Unlock"},
 	} {
 		var text strings.Builder
 		if err := c.b.Text(&text); err != nil {

@@ -60,6 +60,9 @@ func (p *page) details(d judge.Defect, withSchedule bool) {
 		names += " " + scenarioList(d)
 	case d.Check != judge.InvariantCheck: // an application has no scenarios
 		names += " in " + scenarioList(d)
+		if displayed := checks.DisplayName(d.Kind); displayed != d.Kind { // scripts look for the stored kind
+			names += ", cause: " + displayed
+		}
 	case cause != "" && cause != d.Kind:
 		names += ", cause: " + cause
 	}
@@ -131,11 +134,7 @@ func violationNames(d judge.Defect) string {
 		return Gravity(check)
 	}
 	effects := slices.SortedStableFunc(slices.Values(d.Effects), func(a, b string) int { return cmp.Compare(gravity(a), gravity(b)) })
-	names := []string{checks.DisplayName(d.Name())}
-	for _, effect := range effects[:min(len(effects), maxEffects)] {
-		names = append(names, checks.DisplayName(effect))
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(append([]string{d.Name()}, effects[:min(len(effects), maxEffects)]...), ", ")
 }
 
 // scenarioList returns, for example, "slow-work and 10 more".

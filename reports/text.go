@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/pipeline/judge"
 	"github.com/holdfast-io/holdfast/internal/view/incident"
 )
 
@@ -152,7 +153,7 @@ func headline(r Run) (word, detail string) {
 	}
 	var parts []string
 	for _, c := range Violated(r.Checks) {
-		parts = append(parts, kindPhrase(c))
+		parts = append(parts, judge.NameOf(c))
 	}
 	if len(parts) == 0 {
 		for _, c := range r.Checks {

@@ -39,7 +39,8 @@ func TestCheckExamples(t *testing.T) {
 			t.Errorf("%s: want the verdict of one run: %v: %s", m[1], err, r.errs)
 			continue
 		}
-		if !slices.ContainsFunc(verdict.Runs[0].Checks, func(c checker.Result) bool { return c.Name == name && c.Kind == m[2] }) {
+		isShown := func(c checker.Result) bool { return c.Name == name && c.Kind == checks.StoredKind(m[2]) }
+		if !slices.ContainsFunc(verdict.Runs[0].Checks, isShown) {
 			t.Errorf("%s does not report %s: %s; its outcome is %s", m[1], name, m[2], verdict.Runs[0].Outcome)
 		}
 	}
