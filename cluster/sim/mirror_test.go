@@ -146,7 +146,7 @@ func (m *mirror) Write(b []byte) (int, error) {
 	m.mu.Lock()
 	m.asked = append(m.asked, request{strings.ReplaceAll(string(b), "\r\n", " "), replyBytes(&m.sim)})
 	m.mu.Unlock()
-	sent := withoutNewerCommands.Replace(wholeInfo.Replace(string(b)))
+	sent := misspelledProbes.Replace(wholeInfo.Replace(string(b)))
 	m.feed(sent)
 	_, err := m.server.Write([]byte(sent))
 	m.catchUp()
@@ -156,9 +156,9 @@ func (m *mirror) Write(b []byte) (int, error) {
 // wholeInfo narrows what ioredis asks on each connection to a part without figures of the machine.
 var wholeInfo = strings.NewReplacer(string(encode([]string{"info"})), string(encode([]string{"info", "cluster"})))
 
-// withoutNewerCommands misspells what Spring tries before it falls back to scripts. The node has these commands and the
+// misspelledProbes misspells what Spring tries before it falls back to scripts. The node has these commands and the
 // server does not, so both now refuse them. Other tests compare them with a newer server.
-var withoutNewerCommands = strings.NewReplacer(
+var misspelledProbes = strings.NewReplacer(
 	"\r\nIFEQ\r\n", "\r\nIFQQ\r\n", "\r\nDELEX\r\n", "\r\nDELQQ\r\n")
 
 // catchUp waits until the server's output is as long as the node's, but for at most a second, since the
