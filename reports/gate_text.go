@@ -165,7 +165,7 @@ func (p *page) gateFooter(g *Gate) {
 	}
 }
 
-// toleratedDefect prints a defect that does not fail the suite. In an application only the summary tells which of many
+// toleratedDefect prints a defect that does not fail the suite. In an application only the summary shows which of many
 // errors is meant.
 func (p *page) toleratedDefect(d judge.Defect, withSummary bool) {
 	if d.Severity == checks.Limit {

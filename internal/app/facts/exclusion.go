@@ -17,8 +17,8 @@ import (
 //	w2                    asks, and does not work
 //	w3                                              asks, changes X   works
 //
-// The rival w2 makes X a candidate. The later worker w3 tells a lock from a marker or an empty stock, which would keep
-// it out too. So the second change of w1 is a release, whatever it leaves in X.
+// The rival w2 makes X a candidate. The later worker w3 distinguishes a lock from a marker or an empty stock, which
+// would keep it out too. So the second change of w1 is a release, whatever it leaves in X.
 
 // exclusion is what the runs show about the keys with one pattern, or about a table or a file.
 type exclusion struct {
@@ -30,7 +30,7 @@ type exclusion struct {
 	isFree map[trace.Hash]bool
 	// acquires has the first of the signatures of each acquire.
 	acquires []trace.Hash
-	// isShared is true if workers that come together all get in, and the key does not tell them apart.
+	// isShared is true if workers that come together all get in, and the key does not distinguish them.
 	isShared bool
 	// leavesRecord is true if the tokens in the key do not show a release.
 	leavesRecord bool

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// A line may be the work itself, or only a log. It stands for work only if its worker cannot be told apart from one
+// A line may be the work itself, or only a log. It stands for work only if its worker is indistinguishable from one
 // that has done the work in a serial run:
 //
 //	serial    w1  prints "look at seat 7"  writes  responds 201
