@@ -15,7 +15,7 @@ func (m *Model) Compared() (names []string) {
 		case !m.isCounted(shape):
 		case it.Kind != trace.LineItem:
 			names = appendNew(names, describe(it))
-		case slices.ContainsFunc(m.deedsOf(shape), func(d deed) bool { return d.changes() == 0 }):
+		case slices.ContainsFunc(m.contextsOf(shape), func(c lineContext) bool { return c.changes() == 0 }):
 			lines = appendNew(lines, describe(it))
 		default:
 			besideWrites = appendNew(besideWrites, describe(it)+" with its writes")
