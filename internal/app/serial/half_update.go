@@ -110,7 +110,7 @@ func sumOf(moved map[amount]float64, amounts map[amount]bool) (sum float64) {
 
 // halfUpdate finds a transfer that a fault has interrupted, and that nothing can repair: its worker has left no other
 // record of it, and a later holder has come and gone.
-func (m *Model) halfUpdate(r result, _ []reference) *difference {
+func (m *Model) halfUpdate(r result) *difference {
 	fault := r.LastFault()
 	if m.loops || len(r.Faults) == 0 || !r.WasInterrupted(fault.Worker) {
 		return nil

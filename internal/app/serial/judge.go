@@ -3,6 +3,7 @@ package serial
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -21,9 +22,6 @@ type difference struct {
 	// isUndecided is true if the difference may be harmless.
 	isUndecided bool
 }
-
-// isCertain reports whether a difference, which may be nil, is damage.
-func (d *difference) isCertain() bool { return d != nil && !d.isUndecided }
 
 // Judge returns a copy of a run in which the comparison with serial runs takes the place of the user's check. The
 // events that concern the compared data are marked as checked, and the invariant is broken if no serial run explains
@@ -53,20 +51,22 @@ func (m *Model) Judge(t *trace.Trace, isRequired bool) *trace.Trace {
 	return &judged
 }
 
+// compare returns the first difference that is damage. Failing that, it returns the first that may be harmless, or nil.
 func (m *Model) compare(r result) *difference {
-	peers := m.peersOf(r)
 	if r.Workers == 0 || m.hasNewExpiry(r) {
 		return nil
 	}
-	var doubt *difference
-	for _, find := range []func(result, []reference) *difference{m.surplus, m.lostUpdate, m.halfUpdate} {
-		d := find(r, peers)
-		if d.isCertain() {
-			return d
-		}
-		doubt = cmp.Or(doubt, d)
+	var found []*difference
+	peers, isExact := m.peersOf(r), m.comparesContents() && !m.mayBePartial(r)
+	for _, shape := range m.shapes() {
+		found = append(found, m.surplus(r, peers, shape))
 	}
-	return doubt
+	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
+		found = append(found, m.lostUpdate(r, peers, object, isExact))
+	}
+	found = append(found, m.halfUpdate(r))
+	isDamage := func(d *difference) bool { return d != nil && !d.isUndecided }
+	return cmp.Or(slices.Concat(filter(found, isDamage), found)...)
 }
 
 // peersOf returns the serial runs with which a run is compared. Those are the runs with at most as many arrivals,
@@ -74,16 +74,13 @@ func (m *Model) compare(r result) *difference {
 //
 // A spread run, in which all keys expire between the workers, is a peer too. If the program has markers, such as a
 // "done" key with a TTL, it is a peer only once a marker has expired in this run as well.
-func (m *Model) peersOf(run result) (peers []reference) {
+func (m *Model) peersOf(run result) []reference {
 	usesMarkers := slices.ContainsFunc(m.runs, func(r reference) bool { return m.outlastsMarker(r.result) })
 	mayBeSpread := run.Workers > 1 && (m.outlastsMarker(run) || !usesMarkers)
 	arrivals := max(run.arrivals(), 1)
-	for _, r := range m.runs {
-		if !m.hasArrivals() || (!r.isSpread && len(r.order) <= arrivals) || (r.isSpread && mayBeSpread) {
-			peers = append(peers, r)
-		}
-	}
-	return peers
+	return filter(m.runs, func(r reference) bool {
+		return !m.hasArrivals() || (!r.isSpread && len(r.order) <= arrivals) || (r.isSpread && mayBeSpread)
+	})
 }
 
 // markChecked marks the events that concern what the model compares.

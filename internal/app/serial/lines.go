@@ -182,19 +182,3 @@ func (m *Model) linesOfWork(r result, lines []item, least match) []item {
 		return !slices.ContainsFunc(candidates, func(c lineContext) bool { return p.compare(c, it.Event) >= least })
 	})
 }
-
-// surplusOfLines is [Model.surplusOf] for lines, of which it counts only those that stand for work.
-func (m *Model) surplusOfLines(r result, peers []reference, shape string, lines []item) *difference {
-	if m.surplusOf(r, peers, shape, lines) == nil { // this is true of most runs, and costs little
-		return nil
-	}
-	if d := m.surplusOf(r, peers, shape, m.linesOfWork(r, lines, fullMatch)); d != nil {
-		return d
-	}
-	d := m.surplusOf(r, peers, shape, m.linesOfWork(r, lines, uncertainMatch))
-	if d != nil {
-		d.isUndecided = true
-		d.message += ". One of its workers has changed no data, so that is harmless if the line is only a log"
-	}
-	return d
-}

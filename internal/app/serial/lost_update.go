@@ -1,9 +1,7 @@
 package serial
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 
@@ -12,22 +10,6 @@ import (
 
 // comparesContents reports whether the serial runs show every state that a given set of writes may leave.
 func (m *Model) comparesContents() bool { return !m.loops && !m.isPartial }
-
-// lostUpdate finds an object with wrong contents. Failing that, it returns one whose contents may be wrong, or nil.
-func (m *Model) lostUpdate(r result, peers []reference) (doubt *difference) {
-	isExact := m.comparesContents() && !m.mayBePartial(r)
-	for _, object := range slices.Sorted(maps.Keys(m.objects)) {
-		if m.loses(r, object) {
-			continue
-		}
-		d := m.compareContents(r, peers, object, isExact)
-		if d.isCertain() {
-			return d
-		}
-		doubt = cmp.Or(doubt, d)
-	}
-	return doubt
-}
 
 // comparison is the result of comparing an object in a run with the peers that have made the same writes to it. The
 // writes must match: a counter that is 1 after two increments has lost an update, although the serial run of one worker
@@ -61,10 +43,13 @@ func (m *Model) permitsWrites(r result, peers []reference, object string) bool {
 	return isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))
 }
 
-// compareContents judges the final contents of an object. If isExact is true, the serial runs show every correct state,
+// lostUpdate judges the final contents of an object. If isExact is true, the serial runs show every correct state,
 // so other contents are normally wrong. Otherwise they may have a harmless reason, such as another order of the jobs,
 // and count only if the run also shows an overwrite or a write too many.
-func (m *Model) compareContents(r result, peers []reference, object string, isExact bool) *difference {
+func (m *Model) lostUpdate(r result, peers []reference, object string, isExact bool) *difference {
+	if m.loses(r, object) {
+		return nil
+	}
 	c := m.compareWithPeers(r, peers, object)
 	recordsContention := c.differs && (m.recordsRefusal(r, object) || m.recordsWait(r, object))
 	if !c.differs || !isExact || m.objects[object].guard != protected || recordsContention {

@@ -112,12 +112,12 @@ func NewModel(e Evidence) *Model {
 
 // singles returns the runs of one worker.
 func (m *Model) singles() []reference {
-	return slices.DeleteFunc(slices.Clone(m.runs), func(r reference) bool { return len(r.order) != 1 })
+	return filter(m.runs, func(r reference) bool { return len(r.order) == 1 })
 }
 
 // unspread returns the runs in which the workers follow each other closely.
 func (m *Model) unspread() []reference {
-	return slices.DeleteFunc(slices.Clone(m.runs), func(r reference) bool { return r.isSpread })
+	return filter(m.runs, func(r reference) bool { return !r.isSpread })
 }
 
 // hasArrivals reports whether the work comes with requests or jobs, and not from the setup or a schedule alone.
@@ -170,4 +170,8 @@ func (m *Model) shapes() []string {
 	return slices.SortedFunc(maps.Keys(m.work), func(a, b string) int {
 		return cmp.Or(slices.Index(kinds, m.work[a].Kind)-slices.Index(kinds, m.work[b].Kind), cmp.Compare(a, b))
 	})
+}
+
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !keep(x) })
 }

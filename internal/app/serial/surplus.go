@@ -1,7 +1,6 @@
 package serial
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -112,28 +111,31 @@ func (m *Model) measuresOf(shape string) []measure {
 	return slices.DeleteFunc(measures, func(x measure) bool { return !m.isLimited(shape, x.counted) })
 }
 
-// surplus finds an effect that occurs more often in a run than the serial runs allow. For example, two workers send a
-// receipt for one order, whereas each serial run sends one receipt. Failing that, it returns a surplus that may be
-// harmless, or nil.
-func (m *Model) surplus(r result, peers []reference) (doubt *difference) {
-	for _, shape := range m.shapes() {
-		if !m.hasLimitsFor(r, m.work[shape].guard) {
-			continue
-		}
-		find := m.surplusOf
-		if m.work[shape].Kind == trace.LineItem {
-			find = m.surplusOfLines
-		}
-		d := find(r, peers, shape, m.countableItems(r, shape))
-		if d.isCertain() {
-			return d
-		}
-		doubt = cmp.Or(doubt, d)
+// surplus finds an effect of one shape that occurs more often in a run than the serial runs allow. For example, two
+// workers send a receipt for one order, whereas each serial run sends one receipt.
+func (m *Model) surplus(r result, peers []reference, shape string) *difference {
+	if !m.hasLimitsFor(r, m.work[shape].guard) {
+		return nil
 	}
-	return doubt
+	completed := slices.DeleteFunc(slices.Clone(r.items[shape]), func(it item) bool {
+		return m.isAbandoned(r, it) || m.reportsSetback(r, it) || (!it.isData() && r.isStartup(it.Event))
+	})
+	d := m.surplusOf(r, peers, shape, completed)
+	if d == nil || m.work[shape].Kind != trace.LineItem {
+		return d
+	}
+	// Only the lines that stand for work count. To find them is costly, and most runs do not get here.
+	if d = m.surplusOf(r, peers, shape, m.linesOfWork(r, completed, fullMatch)); d != nil {
+		return d
+	}
+	if d = m.surplusOf(r, peers, shape, m.linesOfWork(r, completed, uncertainMatch)); d != nil {
+		d.isUndecided = true
+		d.message += ". One of its workers has changed no data, so that is harmless if the line is only a log"
+	}
+	return d
 }
 
-// surplusOf is [Model.surplus] for the items of one shape.
+// surplusOf is [Model.surplus] for some of a run's items.
 func (m *Model) surplusOf(r result, peers []reference, shape string, items []item) *difference {
 	if len(items) < 2 {
 		return nil
@@ -160,13 +162,6 @@ func (m *Model) surplusOf(r result, peers []reference, shape string, items []ite
 		return d
 	}
 	return nil
-}
-
-// countableItems returns a run's items of one shape, without those that do not stand for completed work.
-func (m *Model) countableItems(r result, shape string) []item {
-	return slices.DeleteFunc(slices.Clone(r.items[shape]), func(it item) bool {
-		return m.isAbandoned(r, it) || m.reportsSetback(r, it) || (!it.isData() && r.isStartup(it.Event))
-	})
 }
 
 // mayLookAlike reports whether two equal items may stand for different work. For example, "w1 took a job" appears twice
