@@ -140,15 +140,12 @@ func (m *Model) learnClock(r reference) {
 		m.byClock[shape] = m.byClock[shape] || r.isByClock(s, isUniform)
 		m.recurring[shape] = m.recurring[shape] || isLate(items[len(items)-1].Event)
 	}
-	writes := map[string]series{}
-	for _, w := range r.writes {
-		if writes[w.kind()] == nil {
-			writes[w.kind()] = series{}
+	for kind, writes := range groupBy(r.writes, write.kind) {
+		s := series{}
+		for _, w := range writes {
+			s.add(r.result, w.event)
+			m.recurring[w.object] = m.recurring[w.object] || isLate(w.event)
 		}
-		writes[w.kind()].add(r.result, w.event)
-		m.recurring[w.object] = m.recurring[w.object] || isLate(w.event)
-	}
-	for kind, s := range writes {
 		m.byClock[kind] = m.byClock[kind] || r.isByClock(s, true) || r.isHeartbeat(s)
 	}
 }

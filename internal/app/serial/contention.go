@@ -15,7 +15,7 @@ import (
 // audit log or a statistic.
 func (m *Model) recordsRefusal(r result, object string) bool {
 	isTurnedAway := func(w write) bool { return r.followsRefusal(w.event) && r.latestHold(w.event) == nil }
-	return !m.objects[object].isLocked && slices.ContainsFunc(r.writesTo(object), isTurnedAway)
+	return !m.objects[object].isLocked && slices.ContainsFunc(r.writesTo[object], isTurnedAway)
 }
 
 // recordsWait reports whether an object has words that no serial run has stored, and a worker that had to wait has
@@ -23,7 +23,7 @@ func (m *Model) recordsRefusal(r result, object string) bool {
 func (m *Model) recordsWait(r result, object string) bool {
 	isNew := func(it item) bool { return !m.hasWords(it) }
 	hasWaited := func(w write) bool { return r.followsRefusal(w.event) }
-	return slices.ContainsFunc(r.writesTo(object), hasWaited) && slices.ContainsFunc(r.itemsOf(object), isNew)
+	return slices.ContainsFunc(r.writesTo[object], hasWaited) && slices.ContainsFunc(r.itemsOf[object], isNew)
 }
 
 // hasWords reports whether any serial run has an item that differs from this one only in its values.

@@ -43,7 +43,7 @@ func appendNew(names []string, name string) []string {
 // examplesOf returns the items of an object in the first serial run that has any.
 func (m *Model) examplesOf(object string) []item {
 	for _, r := range m.runs {
-		if items := r.itemsOf(object); len(items) > 0 {
+		if items := r.itemsOf[object]; len(items) > 0 {
 			return items
 		}
 	}

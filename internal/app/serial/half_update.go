@@ -73,19 +73,15 @@ func (m *Model) transfers() map[amount]bool {
 	balanced := map[amount]bool{}
 	for _, r := range m.singles() {
 		moved := m.movements(r.result)
-		opposites, writes := map[amount]bool{}, 0
+		opposites := map[amount]bool{}
 		for a, by := range moved {
 			isOpposite := func(other float64) bool { return !differ(by+other, 0) }
 			if differ(by*by, 1) && slices.ContainsFunc(slices.Collect(maps.Values(moved)), isOpposite) {
 				opposites[a] = true
 			}
 		}
-		for _, w := range r.writes {
-			if hasObject(opposites, w.object) {
-				writes++
-			}
-		}
-		if writes <= len(opposites) {
+		writes := filter(r.writes, func(w write) bool { return hasObject(opposites, w.object) })
+		if len(writes) <= len(opposites) {
 			maps.Copy(balanced, opposites)
 		}
 	}

@@ -149,16 +149,18 @@ func (m masks) itemsOfRecords(raw trace.Item, records []record) (items []item) {
 // result is a run with its items and its writes.
 type result struct {
 	*facts.Facts
-	// all has the items in their order, and items has them by their shape.
-	all    []item
-	items  map[string][]item
-	writes []write
+	// all has the items in their order, items has them by their shape, and itemsOf by their object.
+	all            []item
+	items, itemsOf map[string][]item
+	// writes has the writes in their order, and writesTo has them by their object.
+	writes   []write
+	writesTo map[string][]write
 }
 
 // resultOf leaves out the items that the user has exempted, and the repetitions of an idempotent call.
 func (m *Model) resultOf(t *trace.Trace) result {
 	f := facts.Examine(t, m.profile)
-	r := result{Facts: f, all: m.masks.rowsOf(f), items: map[string][]item{}, writes: m.masks.writesOf(f)}
+	r := result{Facts: f, all: m.masks.rowsOf(f), writes: m.masks.writesOf(f)}
 	for _, raw := range slices.Concat(f.Items, itemsOfEvents(f)) {
 		r.all = append(r.all, m.masks.itemsOf(raw)...)
 	}
@@ -172,9 +174,9 @@ func (m *Model) resultOf(t *trace.Trace) result {
 		}
 		return matchesAny(m.ignored, it.Name, it.Shown, it.table)
 	})
-	for _, it := range r.all {
-		r.items[it.shape] = append(r.items[it.shape], it)
-	}
+	r.items = groupBy(r.all, func(it item) string { return it.shape })
+	r.itemsOf = groupBy(r.all, func(it item) string { return it.object })
+	r.writesTo = groupBy(r.writes, func(w write) string { return w.object })
 	return r
 }
 
@@ -195,9 +197,7 @@ func itemsOfEvents(f *facts.Facts) (items []trace.Item) {
 		it := trace.Item{Text: e.Shown, Shown: e.Shown, Event: i}
 		isAccepted := e.Write && e.Does(trace.Add) && !e.NoEffect && e.ShownReply != "" && e.ShownReply[0] == '2'
 		switch {
-		case e.IsStartup() || e.Worker > f.Workers: // a probe is no part of the run's work
-			continue
-		case isLog[i]:
+		case isLog[i], e.IsStartup(), e.Worker > f.Workers: // a probe is no part of the run's work
 			continue
 		case e.Kind == trace.Output && !e.Got(trace.Exception|trace.ErrorMessage|trace.Detail|trace.AccessLog):
 			it.Kind, it.Text = trace.LineItem, withoutDurations(e.Shown)

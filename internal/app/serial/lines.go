@@ -169,16 +169,14 @@ func (p *printer) respondsOtherwise(c lineContext) bool {
 // with the contexts of equal lines, or with all if no serial run has printed it.
 func (m *Model) linesOfWork(r result, lines []item, least match) []item {
 	shape := lines[0].shape
-	contexts, printers, ofEqual := m.contextsOf(shape), r.printersOf(shape), map[string][]lineContext{}
-	for _, c := range contexts {
-		ofEqual[c.identity] = append(ofEqual[c.identity], c)
-	}
-	return slices.DeleteFunc(slices.Clone(lines), func(it item) bool {
+	contexts, printers := m.contextsOf(shape), r.printersOf(shape)
+	ofEqual := groupBy(contexts, func(c lineContext) string { return c.identity })
+	return filter(lines, func(it item) bool {
 		candidates, isKnown := ofEqual[m.identity(m.anonymous(it))]
 		if !isKnown {
 			candidates = contexts
 		}
 		p := printers[r.Events[it.Event].Worker]
-		return !slices.ContainsFunc(candidates, func(c lineContext) bool { return p.compare(c, it.Event) >= least })
+		return slices.ContainsFunc(candidates, func(c lineContext) bool { return p.compare(c, it.Event) >= least })
 	})
 }

@@ -55,7 +55,7 @@ func endsOfStartup(f *facts.Facts) map[int]int {
 // endOfMigration returns a worker's second acquire, if it has changed a schema under its first lock and released that.
 // Otherwise it returns 0.
 func endOfMigration(f *facts.Facts, worker int) int {
-	holds := slices.DeleteFunc(slices.Clone(f.Holds), func(h *facts.Hold) bool { return h.Worker != worker })
+	holds := filter(f.Holds, func(h *facts.Hold) bool { return h.Worker == worker })
 	slices.SortFunc(holds, func(a, b *facts.Hold) int { return a.Acquire - b.Acquire })
 	if len(holds) == 0 || holds[0].End < 0 {
 		return 0

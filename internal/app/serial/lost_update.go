@@ -28,9 +28,9 @@ func (m *Model) compareWithPeers(r result, peers []reference, object string) com
 		like = nil
 	}
 	withConstants := isSurplus || !m.hasArrivals() // each serial run of a consumer may do all the work
-	contents := m.contents(r.itemsOf(object), withConstants)
+	contents := m.contents(r.itemsOf[object], withConstants)
 	explains := func(peer reference) bool {
-		return m.loses(peer.result, object) || slices.Equal(m.contents(peer.itemsOf(object), withConstants), contents)
+		return m.loses(peer.result, object) || slices.Equal(m.contents(peer.itemsOf[object], withConstants), contents)
 	}
 	return comparison{like, isSurplus, len(like) > 0 && !slices.ContainsFunc(like, explains)}
 }
@@ -40,7 +40,7 @@ func (m *Model) permitsWrites(r result, peers []reference, object string) bool {
 	guard := m.objects[object].guard
 	hasLimit := guard != unguarded && m.hasLimitsFor(r, guard)
 	isUnlimited := !hasLimit || m.recurring[object] || m.countsAttempts(r, object)
-	return isUnlimited || len(r.writesTo(object)) <= m.limitFor(r, peers, countWrites(object))
+	return isUnlimited || len(r.writesTo[object]) <= m.limitFor(r, peers, countWrites(object))
 }
 
 // lostUpdate judges the final contents of an object. If isExact is true, the serial runs show every correct state,
@@ -58,17 +58,17 @@ func (m *Model) lostUpdate(r result, peers []reference, object string, isExact b
 	if c.isSurplus || !r.isReordered(object) {
 		return r.wrongContents(object, c.like[0])
 	}
-	replaces := slices.ContainsFunc(r.writesTo(object), func(w write) bool { return !w.adds })
+	replaces := slices.ContainsFunc(r.writesTo[object], func(w write) bool { return !w.adds })
 	if d := m.findEvidence(r, object, c); d != nil || !replaces {
 		return d
 	}
-	return undecided(slices.Concat(r.itemsOf(object), c.like[0].itemsOf(object)),
+	return undecided(slices.Concat(r.itemsOf[object], c.like[0].itemsOf[object]),
 		"the workers have done their jobs in another order than they took them, which leaves other contents in %s")
 }
 
 // findEvidence looks for an overwrite, or a write too many, that has damaged an object.
 func (m *Model) findEvidence(r result, object string, c comparison) *difference {
-	got, guard := r.itemsOf(object), m.objects[object].guard
+	got, guard := r.itemsOf[object], m.objects[object].guard
 	isCache := slices.ContainsFunc(got, func(it item) bool { return it.Expires })
 	if len(got) == 0 || (isCache && guard != protected) {
 		return nil
@@ -98,9 +98,8 @@ func (m *Model) findEvidence(r result, object string, c comparison) *difference 
 }
 
 func (r result) wrongContents(object string, peer reference) *difference {
-	got, want := r.itemsOf(object), peer.itemsOf(object)
-	writes := len(r.writesTo(object))
-	return &difference{message: describeContents(writes, got, want), items: slices.Concat(got, want)}
+	got, want := r.itemsOf[object], peer.itemsOf[object]
+	return &difference{message: describeContents(len(r.writesTo[object]), got, want), items: slices.Concat(got, want)}
 }
 
 // undecided returns a difference that may be harmless. The format has a place for the object of the items.
@@ -151,7 +150,7 @@ func (m *Model) isWhole(changes []trace.Hash) bool {
 
 // withSameWrites returns the peers that have made the same writes to an object as a run. If the run has made more of
 // those writes than any peer, it returns the peers that have made the most, and true.
-func withSameWrites(r result, peers []reference, object string) (like []reference, isSurplus bool) {
+func withSameWrites(r result, peers []reference, object string) (_ []reference, isSurplus bool) {
 	made := r.sitesOf(object)
 	var most []trace.Hash
 	for _, peer := range peers {
@@ -163,12 +162,8 @@ func withSameWrites(r result, peers []reference, object string) (like []referenc
 	if isSurplus = len(made) > len(most) && slices.Equal(distinct(made), distinct(most)); isSurplus {
 		made = most
 	}
-	for _, peer := range peers {
-		if len(made) > 0 && slices.Equal(peer.sitesOf(object), made) {
-			like = append(like, peer)
-		}
-	}
-	return like, isSurplus
+	isLike := func(peer reference) bool { return len(made) > 0 && slices.Equal(peer.sitesOf(object), made) }
+	return filter(peers, isLike), isSurplus
 }
 
 // loses reports whether a run's items lack something that it has written to an object.
@@ -176,17 +171,8 @@ func (m *Model) loses(r result, object string) bool {
 	hasExpired := func(a trace.Access) bool {
 		return a.Verb.Has(trace.Expired) && m.masks.objectOf(a.Key.Name) == object
 	}
-	isUnread := func(w write) bool { return w.isUnread && w.object == object }
-	return slices.ContainsFunc(r.Accesses, hasExpired) || slices.ContainsFunc(r.writes, isUnread)
-}
-
-func (r result) itemsOf(object string) (items []item) {
-	for i := range r.all {
-		if r.all[i].object == object {
-			items = append(items, r.all[i])
-		}
-	}
-	return items
+	isUnread := func(w write) bool { return w.isUnread }
+	return slices.ContainsFunc(r.Accesses, hasExpired) || slices.ContainsFunc(r.writesTo[object], isUnread)
 }
 
 // foreignKey matches the name of a column that may have another row's key. A sequence gives those keys other gaps in
@@ -219,11 +205,11 @@ func (m *Model) contents(items []item, withConstants bool) (parts []string) {
 // accumulates reports whether an object shows how often it was written.
 func (m *Model) accumulates(object string) bool {
 	if isUsedUp := !m.hasArrivals() && !m.recurring[object]; isUsedUp {
-		return len(m.runs[0].writesTo(object)) > 1 && len(m.contents(m.runs[0].itemsOf(object), true)) > 1
+		return len(m.runs[0].writesTo[object]) > 1 && len(m.contents(m.runs[0].itemsOf[object], true)) > 1
 	}
-	first := m.contents(m.runs[0].itemsOf(object), false)
+	first := m.contents(m.runs[0].itemsOf[object], false)
 	return slices.ContainsFunc(m.runs, func(r reference) bool {
-		return len(r.order) > 1 && !slices.Equal(m.contents(r.itemsOf(object), false), first)
+		return len(r.order) > 1 && !slices.Equal(m.contents(r.itemsOf[object], false), first)
 	})
 }
 

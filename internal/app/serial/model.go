@@ -150,12 +150,9 @@ func (m *Model) Agree(a, b *trace.Trace) bool { return m.agree(m.resultOf(a), m.
 func (m *Model) agree(a, b result) bool { return slices.Equal(m.outline(a), m.outline(b)) }
 
 func (m *Model) outline(r result) (texts []string) {
-	for shape, items := range r.items {
-		for _, it := range items {
-			if _, isWork := m.work[shape]; !isWork && m.objects[it.object] == nil {
-				continue
-			}
-			texts = append(texts, shape+m.identity(m.anonymous(it)))
+	for _, it := range r.all {
+		if _, isWork := m.work[it.shape]; isWork || m.objects[it.object] != nil {
+			texts = append(texts, it.shape+m.identity(m.anonymous(it)))
 		}
 	}
 	slices.Sort(texts)
@@ -174,4 +171,13 @@ func (m *Model) shapes() []string {
 
 func filter[T any](all []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !keep(x) })
+}
+
+// groupBy returns the elements of a list by their key, each group in its order.
+func groupBy[K comparable, T any](all []T, keyOf func(T) K) map[K][]T {
+	groups := map[K][]T{}
+	for _, x := range all {
+		groups[keyOf(x)] = append(groups[keyOf(x)], x)
+	}
+	return groups
 }

@@ -19,7 +19,7 @@ const maxRivals = 100
 
 // findOverwrite returns the first overwrite of an object, or nil.
 func (r result) findOverwrite(object string) *overwrite {
-	writes := r.writesTo(object)
+	writes := r.writesTo[object]
 	for i, second := range writes {
 		if second.adds {
 			continue

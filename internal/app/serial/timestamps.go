@@ -37,10 +37,8 @@ func (r result) sourcesOf(items []item) (events []int) {
 			events = append(events, it.Event)
 		}
 	}
-	for _, w := range r.writes {
-		if w.object == items[0].object {
-			events = append(events, w.event)
-		}
+	for _, w := range r.writesTo[items[0].object] {
+		events = append(events, w.event)
 	}
 	return events
 }

@@ -17,7 +17,7 @@ var itemCount position
 // totals returns the sum of each field of an object that has only a number, and that is no accident.
 func (m *Model) totals(r result, object string) map[position]float64 {
 	sums := map[position]float64{}
-	for _, it := range r.itemsOf(object) {
+	for _, it := range r.itemsOf[object] {
 		sums[itemCount]++
 		for _, v := range it.values {
 			at := position{it.group, v.name}
@@ -52,7 +52,7 @@ func (m *Model) countsAttempts(r result, object string) bool {
 			sum += total
 		}
 	}
-	return !differ(sum, float64(len(r.writesTo(object)))) && slices.ContainsFunc(alone.writesTo(object), precedesCheck)
+	return !differ(sum, float64(len(r.writesTo[object]))) && slices.ContainsFunc(alone.writesTo[object], precedesCheck)
 }
 
 // repeatedUpdate judges an object that a run has written more often than a peer, by comparing their totals. A balance
@@ -60,14 +60,14 @@ func (m *Model) countsAttempts(r result, object string) bool {
 // fault or a requeued job, because it may count attempts. Writes from several sites are not judged, because they may be
 // the steps of work that was begun again.
 func (m *Model) repeatedUpdate(r result, object string, peer reference) *difference {
-	writes := r.writesTo(object)
+	writes := r.writesTo[object]
 	isBlind := func(w write) bool {
 		return !w.adds && !r.followsRead(w) && !r.Events[w.event].Does(trace.Script|trace.Compare)
 	}
 	if len(slices.Compact(r.sitesOf(object))) > 1 || slices.ContainsFunc(writes, isBlind) {
 		return nil
 	}
-	surplus, want := float64(len(writes)-len(peer.writesTo(object))), m.totals(peer.result, object)
+	surplus, want := float64(len(writes)-len(peer.writesTo[object])), m.totals(peer.result, object)
 	got := m.totals(r, object)
 	if got[itemCount] != want[itemCount] { // the counts of the items have been compared
 		return nil
@@ -79,7 +79,7 @@ func (m *Model) repeatedUpdate(r result, object string, peer reference) *differe
 		case total < want[at], total > want[at]+surplus, len(r.Faults) == 0 && !r.putsJobBack():
 			return r.wrongContents(object, peer)
 		default:
-			doubt = undecided(r.itemsOf(object), "a run has counted further in %s than any serial run, "+
+			doubt = undecided(r.itemsOf[object], "a run has counted further in %s than any serial run, "+
 				"which is harmless only if it counts attempts")
 		}
 	}
@@ -107,7 +107,7 @@ func (m *Model) compareTrend(r result, object string) (_ *difference, isKnown bo
 			continue
 		}
 		if deviates(r) {
-			got := r.itemsOf(object)
+			got := r.itemsOf[object]
 			message := fmt.Sprintf("%s %q; with one worker at a time, each write changes that by the same amount",
 				writesLeave(count(r)), got[0].Shown)
 			return &difference{message: message, items: got}, true

@@ -120,7 +120,7 @@ func (m *Model) learnObjects(r reference) {
 }
 
 func countWrites(object string) func(result) int {
-	return func(r result) int { return len(r.writesTo(object)) }
+	return func(r result) int { return len(r.writesTo[object]) }
 }
 
 // learnEffects adds the items of a run's work.

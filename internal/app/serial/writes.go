@@ -109,19 +109,9 @@ func isUnreportedInsert(f *facts.Facts, event int) bool {
 	return !f.ReportsRows && f.Events[event].Does(trace.Add)
 }
 
-// writesTo returns the writes to an object.
-func (r result) writesTo(object string) (writes []write) {
-	for _, w := range r.writes {
-		if w.object == object {
-			writes = append(writes, w)
-		}
-	}
-	return writes
-}
-
 // sitesOf returns the sites of the writes to an object, sorted.
 func (r result) sitesOf(object string) (sites []trace.Hash) {
-	for _, w := range r.writesTo(object) {
+	for _, w := range r.writesTo[object] {
 		sites = append(sites, w.site)
 	}
 	slices.Sort(sites)
