@@ -118,15 +118,17 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 		}
 	}
 	f := o.finding()
+	if f == nil {
+		return nil, o, nil
+	}
 	if err := c.excuseByRefusal(f, o); err != nil {
 		return nil, nil, err
 	}
 	if err := c.excuseByStop(f, o); err != nil {
 		return nil, nil, err
 	}
-	mentionDefaultAnswer(f, o)
-	mentionSecondProducer(f, o, c.program.Programs)
-	if f != nil && (j.Locate || c.found.counts(f)) {
+	f.Run.Checks[0].Violations[0].Summary += adviseOnDefaultAnswer(o) + adviseOnReplicas(o, c.program.Programs)
+	if j.Locate || c.found.counts(f) {
 		f.Illustrate(o.facts)
 	}
 	return f, o, nil

@@ -9,9 +9,8 @@ import (
 
 // excuseByStop applies [confirmer.tryLongerRun] to a finding without a cause.
 func (c *confirmer) excuseByStop(f *finding.Finding, o *outcome) error {
-	isUnexplained := f != nil && isUndetermined(f.Cause())
 	checkHasFailed := c.program.planner.hasCheck && !o.PrintedTwice()
-	if !isUnexplained || !checkHasFailed {
+	if !isUndetermined(f.Cause()) || !checkHasFailed {
 		return nil
 	}
 	return c.tryLongerRun(o)

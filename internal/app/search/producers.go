@@ -4,20 +4,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// mentionSecondProducer adds advice to a finding that holdfast's default number of replicas may have caused: a
-// scheduler with an unusual name gets two, and each queues the work. f may be nil.
-func mentionSecondProducer(f *finding.Finding, o *outcome, programs map[string]options.Program) {
-	if f != nil {
-		f.Run.Checks[0].Violations[0].Summary += adviseOnReplicas(o, programs)
-	}
-}
-
-// adviseOnReplicas returns that advice for a failed run, or "".
+// adviseOnReplicas returns advice for a failed run that holdfast's default number of replicas may have caused, or "".
+// A scheduler with an unusual name gets two, and each queues the work.
 func adviseOnReplicas(o *outcome, programs map[string]options.Program) string {
 	program := findDoubledProducer(o)
 	if program == "" || len(o.Faults) > 0 || programs[program].Replicas != nil {

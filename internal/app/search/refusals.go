@@ -151,15 +151,12 @@ func isIdleBroker(f *facts.Facts, r trace.Refusal) bool {
 
 // excuseByRefusal ends the search without a verdict if a refused connection may be the cause of a failure.
 func (c *confirmer) excuseByRefusal(f *finding.Finding, o *outcome) error {
-	if f == nil || !c.found.counts(f) {
-		return nil
-	}
 	mayBeCause := func(r trace.Refusal) bool {
 		mayHaveGuard := lacksGuard(o) && !isInBackground(o.facts, r)
 		return !isIdleBroker(o.facts, r) && (isUnderLock(o.facts, r) || mayHaveGuard)
 	}
 	r, ok := firstRefusal(o.Trace, mayBeCause)
-	if !ok {
+	if !ok || !c.found.counts(f) {
 		return nil
 	}
 	c.executor.setProblem(o, c.program.becauseRefused("a run fails ("+f.Violation().Title+")", r))

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/outbound"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -54,15 +53,14 @@ func (c *calibration) callBeforeFailure(o *outcome) (call *trace.Event, hasFaile
 	return call, o.Exit(call.Worker).Status != 0 || (o.IsBroken() && !needsOthers)
 }
 
-// mentionDefaultAnswer adds a default answer to the summary of a finding that it may have caused. f may be nil.
-func mentionDefaultAnswer(f *finding.Finding, o *outcome) {
-	if f == nil || !lacksGuard(o) {
-		return
+// adviseOnDefaultAnswer returns advice for a failed run that a default answer may have caused, or "".
+func adviseOnDefaultAnswer(o *outcome) string {
+	i := findDefaultAnswer(o.Trace)
+	if i < 0 || !lacksGuard(o) {
+		return ""
 	}
-	if i := findDefaultAnswer(o.Trace); i >= 0 {
-		const note = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
-		f.Run.Checks[0].Violations[0].Summary += fmt.Sprintf(note, o.Events[i].Shown)
-	}
+	const advice = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
+	return fmt.Sprintf(advice, o.Events[i].Shown)
 }
 
 // findDefaultAnswer returns a call with a default answer, or -1. It prefers a call that the invariant sees, because
