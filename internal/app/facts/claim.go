@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -43,23 +44,17 @@ func (h *Hold) MayBeReleased() bool { return h.mayBeFree }
 // ClaimOf returns how the lock of a hold is claimed, or the zero value if the hold is no claim.
 func (f *Facts) ClaimOf(h *Hold) Claim { return f.Profile.Claims[h.Key.Pattern] }
 
+func (p *Profile) anyClaim(match func(Claim) bool) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(p.Claims)), match)
+}
+
 func (p *Profile) hasClaimIn(store Store) bool {
-	for _, claim := range p.Claims {
-		if claim.Store == store {
-			return true
-		}
-	}
-	return false
+	return p.anyClaim(func(c Claim) bool { return c.Store == store })
 }
 
 // HasUntimedLease reports whether any claim has a time, but no known length.
 func (p *Profile) HasUntimedLease() bool {
-	for _, claim := range p.Claims {
-		if claim.Timing == Stamp && claim.Timeout == 0 {
-			return true
-		}
-	}
-	return false
+	return p.anyClaim(func(c Claim) bool { return c.Timing == Stamp && c.Timeout == 0 })
 }
 
 // competesForClaim reports whether two workers have asked for a claim that some worker has got.

@@ -255,7 +255,8 @@ func (f *Facts) addClaimRequest(event int, claim *Claim, holds []*Hold) {
 	changesNothing := len(e.Written) == 0 || keepsRows(e)
 	switch {
 	case isHolders:
-		if own != nil && !f.IsChecked(event) && !changesOtherTable(e, own.claim.object) {
+		isOtherTable := func(table string) bool { return table != own.claim.object }
+		if own != nil && !f.IsChecked(event) && !slices.ContainsFunc(e.Written, isOtherTable) {
 			f.locks[event] = own.Key
 		}
 	case rival != nil && e.Answered != 0 && changesNothing && !f.leadsToClaim(event, claim, rival):
@@ -269,8 +270,4 @@ func (f *Facts) addClaimRequest(event int, claim *Claim, holds []*Hold) {
 func (f *Facts) leadsToClaim(event int, claim *Claim, h *Hold) bool {
 	next := stepAt(f.Trace, neighbor(f.Trace, event, h.claim.object, +1))
 	return slices.Contains(claim.Queries, stepAt(f.Trace, event)) && slices.Contains(claim.Acquires, next)
-}
-
-func changesOtherTable(e *trace.Event, table string) bool {
-	return slices.ContainsFunc(e.Written, func(written string) bool { return written != table })
 }

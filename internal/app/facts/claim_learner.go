@@ -38,7 +38,7 @@ type claimLearner struct {
 	// refused has the steps that have changed no row in some run. sequels has, for each query, the steps with which
 	// its worker has gone on in the same table, and 0 if it has not.
 	refused map[trace.Hash]bool
-	sequels map[trace.Hash]map[trace.Hash]bool
+	sequels map[trace.Hash][]trace.Hash
 	// episodes are listed by the pattern of their item.
 	episodes map[string][]*episode
 	// polls has the steps that have found no row for a worker that had not changed their table.
@@ -48,7 +48,7 @@ type claimLearner struct {
 // learnClaims returns the claims by their pattern. It leaves out the keys that a profile has for locks or for data.
 func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
 	l := &claimLearner{
-		runs: runs, refused: map[trace.Hash]bool{}, sequels: map[trace.Hash]map[trace.Hash]bool{},
+		runs: runs, refused: map[trace.Hash]bool{}, sequels: map[trace.Hash][]trace.Hash{},
 		episodes: map[string][]*episode{}, polls: map[trace.Hash]bool{},
 	}
 	for _, t := range runs {
@@ -78,17 +78,13 @@ func isRefusedWrite(e *trace.Event) bool {
 }
 
 func (l *claimLearner) addRefusals(t *trace.Trace) {
-	type writer struct {
-		worker int
-		table  string
-	}
-	hasWritten := map[writer]bool{}
+	written := map[int][]string{} // the tables that each worker has changed
 	for i := range t.Events {
 		e := &t.Events[i]
-		for _, table := range e.Written {
-			hasWritten[writer{e.Worker, table}] = true
+		if len(e.Written) > 0 {
+			written[e.Worker] = union(written[e.Worker], e.Written...)
 		}
-		isWritten := func(table string) bool { return hasWritten[writer{e.Worker, table}] }
+		isWritten := func(table string) bool { return slices.Contains(written[e.Worker], table) }
 		if !slices.ContainsFunc(e.Tables(), isWritten) && (isRefusedWrite(e) || e.Got(trace.Unchanged)) {
 			l.polls[e.Site] = true
 		}
@@ -96,10 +92,7 @@ func (l *claimLearner) addRefusals(t *trace.Trace) {
 		case isRefusedWrite(e):
 			l.refused[e.Site] = true
 		case len(e.Tables()) > 0 && !e.Works() && e.Answered != 0:
-			if l.sequels[e.Site] == nil {
-				l.sequels[e.Site] = map[trace.Hash]bool{}
-			}
-			l.sequels[e.Site][stepAt(t, neighbor(t, i, e.Objects[0], +1))] = true
+			l.sequels[e.Site] = union(l.sequels[e.Site], stepAt(t, neighbor(t, i, e.Objects[0], +1)))
 		}
 	}
 }
@@ -299,9 +292,7 @@ func (l *claimLearner) timeoutOf(claim *change) (least time.Duration) {
 				continue
 			}
 			for _, age := range cutoffAges(t, e, claim.creates) {
-				if least == 0 || age < least {
-					least = age
-				}
+				least = min(age, cmp.Or(least, trace.Forever))
 			}
 		}
 	}

@@ -78,7 +78,7 @@ func (q *Quorum) add(f *Facts, grant *Hold, earlier []*Hold) {
 	}
 }
 
-func union(set []string, more ...string) []string {
+func union[T cmp.Ordered](set []T, more ...T) []T {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(set, more))))
 }
 
