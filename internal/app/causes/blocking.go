@@ -74,10 +74,8 @@ func leftWithoutTTL(f *facts.Facts) *Evidence {
 
 // neverReleased applies if the holder of a lock that keeps everybody out has ended without a fault.
 func neverReleased(f *facts.Facts) *Evidence {
-	for _, h := range f.Holds {
-		if f.Calm && blocks(f, h) {
-			return at(h.Acquire, "w%d ended without releasing %s, and no later worker got it.", h.Worker, h.Key)
-		}
+	if h := f.FindHold(func(h *facts.Hold) bool { return f.Calm && blocks(f, h) }); h != nil {
+		return at(h.Acquire, "w%d ended without releasing %s, and no later worker got it.", h.Worker, h.Key)
 	}
 	return nil
 }

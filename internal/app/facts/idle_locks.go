@@ -27,22 +27,19 @@ func (f *Facts) IdleLock(acquire int) (_ Idle, ok bool) {
 	}
 	last, sleptAfter := acquire, -1
 	for i := acquire + 1; i < len(f.Events); i++ {
-		if !f.IsDuring(h, i) {
-			continue
-		}
-		if !f.sharesConnection(i, acquire) {
-			if f.isCheckedEffect(i) {
-				return Idle{last, i}, true
+		switch {
+		case !f.IsDuring(h, i):
+		case f.sharesConnection(i, acquire):
+			if f.Events[i].At-f.Events[last].End() > trace.NoticeableDelay {
+				sleptAfter = last
 			}
-			continue
+			if sleptAfter >= 0 && f.isCheckedEffect(i) {
+				return Idle{sleptAfter, i}, true
+			}
+			last = i
+		case f.isCheckedEffect(i):
+			return Idle{last, i}, true
 		}
-		if f.Events[i].At-f.Events[last].End() > trace.NoticeableDelay {
-			sleptAfter = last
-		}
-		if sleptAfter >= 0 && f.isCheckedEffect(i) {
-			return Idle{sleptAfter, i}, true
-		}
-		last = i
 	}
 	return Idle{}, false
 }

@@ -58,15 +58,12 @@ func (f *Facts) mayLeak(h *Hold) bool {
 
 // finishOf returns when a holder was done with its lock, or nil if it may still have been at work.
 func (f *Facts) finishOf(h *Hold) *Leak {
-	leak := &Leak{Hold: h, Sign: -1, VainRelease: f.vainRelease(h)}
 	exit := f.Exit(h.Worker)
+	leak := &Leak{Hold: h, Finished: exit.At, Sign: -1, VainRelease: f.vainRelease(h)}
 	for i := f.lastUse(h) + 1; i < len(f.Events) && leak.Sign < 0; i++ {
 		if f.IsDuring(h, i) && (i == leak.VainRelease || f.endsTurn(h, i)) {
 			leak.Sign, leak.Finished = i, f.Events[i].At
 		}
-	}
-	if leak.Sign < 0 {
-		leak.Finished = exit.At
 	}
 	mayYetRelease := exit.Stopped && exit.At-leak.Finished < f.Profile.StopGrace()
 	if mayYetRelease || leak.Finished > h.To {

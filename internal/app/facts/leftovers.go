@@ -17,17 +17,11 @@ func (f *Facts) ProbesAreEarly() bool { return f.ProbesUseRealClock() || f.LateE
 // left with time to live. It returns 0 if there is none.
 func (f *Facts) LateExpiry() (latest time.Duration) {
 	pending, probe := pendingAtProbe(f.Trace), f.Team(f.Workers+1)
-	for _, a := range f.Accesses {
-		if a.ByWorker() && slices.Contains(probe, f.Events[a.Event].Worker) && f.goal.pending[a.Location] == 0 {
-			latest = max(latest, pending[a.Location])
-		}
-	}
-	for i := range f.Events {
-		for _, table := range f.Events[i].Tables() {
-			rows := trace.Location{Key: tableKey(table)}
-			if slices.Contains(probe, f.Events[i].Worker) && f.goal.pending[rows] == 0 {
-				latest = max(latest, pending[rows])
-			}
+	for _, u := range usesOf(f.Trace) {
+		e := &f.Events[u.Event]
+		isNamed := u.Access != nil || slices.Contains(e.Tables(), u.Table)
+		if isNamed && slices.Contains(probe, e.Worker) && f.goal.pending[u.object()] == 0 {
+			latest = max(latest, pending[u.object()])
 		}
 	}
 	return latest
@@ -100,10 +94,7 @@ func LongestLease(t *trace.Trace) (longest time.Duration) {
 	for _, a := range t.Accesses {
 		longest = max(longest, time.Duration(a.PTTL)*time.Millisecond)
 	}
-	for _, d := range sentTimes(t) {
-		longest = max(longest, d)
-	}
-	return longest
+	return slices.Max(append(sentTimes(t), longest))
 }
 
 // sentTimes returns how far ahead the deadlines in requests lie, and how far back their cutoffs.
@@ -128,7 +119,7 @@ func sentTimes(t *trace.Trace) (times []time.Duration) {
 // them, a worker writes them in two ways, and they outlast the run.
 func Pools(t *trace.Trace) (names []string) {
 	isSeeded, exists := map[string]bool{}, map[string]bool{}
-	writes := map[string]map[trace.Hash]bool{}
+	writes := map[string][]trace.Hash{}
 	inSetup := true
 	for _, a := range t.Accesses {
 		name := a.Key.Name
@@ -138,10 +129,7 @@ func Pools(t *trace.Trace) (names []string) {
 			isSeeded[name] = a.Exists()
 		case !a.ByWorker():
 		case isSeeded[name] && !a.Verb.Has(trace.Read) && len(t.Events[a.Event].Objects) == 1:
-			if writes[name] == nil {
-				writes[name] = map[trace.Hash]bool{}
-			}
-			writes[name][t.Events[a.Event].Shape] = true
+			writes[name] = union(writes[name], t.Events[a.Event].Shape)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(writes)) {

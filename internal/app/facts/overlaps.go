@@ -238,10 +238,5 @@ func (f *Facts) leavesWorkUndone(request int) bool {
 	if len(work) == 0 {
 		work = habit.Lines
 	}
-	for i := range f.Events {
-		if work[stepOf(&f.Events[i])] {
-			return false
-		}
-	}
-	return len(work) > 0
+	return len(work) > 0 && !f.Any(func(e *trace.Event) bool { return work[stepOf(e)] })
 }
