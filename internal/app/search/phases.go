@@ -63,6 +63,18 @@ type phaseFunc func() (result, error)
 
 func (f phaseFunc) next() (result, error) { return f() }
 
+// stepwise returns a phase that takes one step for each element of a list.
+func stepwise[T any](list []T, step func(T) (result, error)) phaseFunc {
+	return func() (result, error) {
+		if len(list) == 0 {
+			return result{}, nil
+		}
+		r, err := step(list[0])
+		list, r.hasMore = list[1:], true
+		return r, err
+	}
+}
+
 // row is a phase in a table.
 type row struct {
 	// name is what the phase tests. It is empty for bookkeeping.
@@ -95,10 +107,10 @@ func (r row) appliesTo(w trace.Workload) bool {
 // phases returns what follows the calibration.
 func (d *driver) phases() []row {
 	p := d.program
-	saved := &savedPlans{program: p, lab: d, executor: d.executor, evidence: d.evidence}
+	saved := stepwise(p.Saved, d.runSaved)
 	switch {
 	case p.Only != nil:
-		return []row{{phase: replay{p, d, d.confirmer, d.evidence}}}
+		return []row{{phase: phaseFunc(d.replay)}}
 	case len(d.found.blocking()) > 0 && d.found.blocking()[0].Message() == "":
 		return []row{{phase: untested(FailsWithoutFault, "lock")}}
 	case len(d.found.blocking()) > 0:
@@ -124,7 +136,7 @@ type sharedPhases struct {
 	// probes is the recovery within the limit of a quick search.
 	probes         phase
 	sweeps         *sweeps
-	saved          *savedPlans
+	saved          phase
 	restarts       *restarts
 	across, during *rhythmPauses
 	resumes        *earlyResumes
@@ -132,7 +144,7 @@ type sharedPhases struct {
 	fencing *expiryOrders
 }
 
-func newSharedPhases(d *driver, saved *savedPlans) sharedPhases {
+func newSharedPhases(d *driver, saved phase) sharedPhases {
 	p := d.program
 	t := sharedPhases{
 		driver: d, single: newSingleFaults(p), second: newSecondFaults(p), sweeps: newSweeps(p, d), saved: saved,

@@ -9,34 +9,27 @@ import (
 )
 
 // replay is the phase that runs the one plan that the user has asked for.
-type replay struct {
-	*program
-	lab       lab
-	confirmer *confirmer
-	evidence  *evidence
-}
-
-func (y replay) next() (r result, err error) {
-	p, isSaved, w := *y.Only, len(y.Saved) > 0, y.planner.workload()
+func (d *driver) replay() (r result, err error) {
+	p, isSaved, w := *d.program.Only, len(d.program.Saved) > 0, d.program.planner.workload()
 	if isSaved {
-		if p, err = y.refit(y.lab, p); err != nil {
+		if p, err = d.program.refit(d, p); err != nil {
 			return r, err
 		}
 	}
 	if p.Stop < w.workTime {
 		return result{unproven: because(PlanStopsEarly, format.Seconds(p.Stop), format.Seconds(w.workTime))}, nil
 	}
-	f, o, err := y.confirmer.runForReport(Job{Plan: p, Fresh: true, Locate: true}, nil)
+	f, o, err := d.confirmer.runForReport(Job{Plan: p, Fresh: true, Locate: true}, nil)
 	if err != nil {
 		return r, err
 	}
-	r.covered.Workers, y.evidence.replayed = p.Workers(), o
+	r.covered.Workers, d.evidence.replayed = p.Workers(), o
 	switch {
 	case f != nil:
-		if ok, err := y.confirmer.checkIsSteady(f, o); !ok {
+		if ok, err := d.confirmer.checkIsSteady(f, o); !ok {
 			return r, err
 		}
-		y.confirmer.add(f)
+		d.confirmer.add(f)
 	case slices.Max(p.Starts) >= p.Stop:
 		r.unproven = because(PlanStartsLate)
 	case p.Ordered:
@@ -46,11 +39,11 @@ func (y replay) next() (r result, err error) {
 	case o.Missed:
 		r.unproven = because(PlanFaultMissed, p.Name(p.Last().Worker))
 	}
-	if !y.confirmer.found.hasFailed() && !r.unproven.isSet() && !isSaved {
+	if !d.found.hasFailed() && !r.unproven.isSet() && !isSaved {
 		r.omit(OtherPlans)
 	}
 	if len(o.Faults) > 0 && !o.Missed {
-		y.evidence.addFault(o, w)
+		d.evidence.addFault(o, w)
 		if !p.IsPair() {
 			r.covered.Requests = 1
 		}
@@ -82,38 +75,23 @@ func (g *program) refit(l lab, p plan.Plan) (plan.Plan, error) {
 	return needed, nil
 }
 
-// savedPlans is the phase that runs the saved plans. A plan that no longer fits the program is reported, and does not
-// make the result unknown.
-type savedPlans struct {
-	*program
-	lab      lab
-	executor *executor
-	evidence *evidence
-	done     int
-}
-
-// next runs one saved plan, even if the budget is spent.
-func (s *savedPlans) next() (result, error) {
-	if s.done == len(s.Saved) {
-		return result{}, nil
+// runSaved runs a saved plan, even if the budget is spent. A plan that no longer fits the program is reported, and does
+// not make the result unknown.
+func (d *driver) runSaved(saved SavedPlan) (result, error) {
+	if len(saved.Starts) < d.program.profile.Needed {
+		return untested(StalePlan, saved.File), nil
 	}
-	saved := s.Saved[s.done]
-	s.done++
-	stale := result{untested: []reason{because(StalePlan, saved.File)}, hasMore: true}
-	if len(saved.Starts) < s.profile.Needed {
-		return stale, nil
-	}
-	p, err := s.refit(s.lab, saved.Plan)
+	p, err := d.program.refit(d, saved.Plan)
 	if err != nil {
 		return result{}, err
 	}
-	o, err := s.executor.experiment(Job{Plan: p})
+	o, err := d.executor.experiment(Job{Plan: p})
 	if err != nil {
 		return result{}, err
 	}
 	if o.provesNothing() || o.Missed {
-		return stale, nil
+		return untested(StalePlan, saved.File), nil
 	}
-	s.evidence.addRun(o)
-	return result{suspect: o, hasMore: true}, nil
+	d.evidence.addRun(o)
+	return result{suspect: o}, nil
 }

@@ -59,27 +59,18 @@ func (s Search) withSerialRuns() Search {
 
 // suspicionPhases returns what follows the calibration of that second search.
 func (d *driver) suspicionPhases() []row {
-	if p := d.program; p.Only != nil {
-		return []row{{phase: replay{p, d, d.confirmer, d.evidence}}}
+	if d.program.Only != nil {
+		return []row{{phase: phaseFunc(d.replay)}}
 	}
 	isSuspected := slices.ContainsFunc(d.found.list, (*finding.Finding).IsBug)
-	return []row{{phase: &secondPass{d.program.log.plainJobs(), d}, skip: isSuspected, quota: uncounted}}
+	return []row{{phase: stepwise(d.program.log.plainJobs(), d.judgeAgain), skip: isSuspected, quota: uncounted}}
 }
 
-// secondPass is the phase that judges the runs of the first search again.
-type secondPass struct {
-	jobs []Job
-	lab  lab
-}
-
-func (l *secondPass) next() (result, error) {
-	if len(l.jobs) == 0 {
-		return result{}, nil
-	}
-	o, err := l.lab.experiment(l.jobs[0])
-	l.jobs = l.jobs[1:]
+// judgeAgain judges a run of the first search by the serial runs.
+func (d *driver) judgeAgain(j Job) (result, error) {
+	o, err := d.experiment(j)
 	if err != nil || o.provesNothing() || !o.IsBroken() {
-		return result{hasMore: true}, err
+		return result{}, err
 	}
-	return result{suspect: o, hasMore: true}, nil
+	return result{suspect: o}, nil
 }
