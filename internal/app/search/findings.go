@@ -76,9 +76,7 @@ func (k *findings) hasFailed() bool { return slices.ContainsFunc(k.list, k.fails
 
 // blocking returns the findings that are more than an availability issue. If one of them needs no fault, it would show
 // under every fault as well, so the search injects none.
-func (k *findings) blocking() []*finding.Finding {
-	return slices.DeleteFunc(slices.Clone(k.list), func(f *finding.Finding) bool { return !isBlocking(f) })
-}
+func (k *findings) blocking() []*finding.Finding { return filter(k.list, isBlocking) }
 
 func isBlocking(f *finding.Finding) bool { return f.Violation().Severity != checks.Availability }
 

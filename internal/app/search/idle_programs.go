@@ -61,19 +61,13 @@ func staysIdle(l experimenter, program plan.Scale, length time.Duration) (bool, 
 
 // takesPart reports whether a program does anything that another program or the verdict could depend on.
 func takesPart(t *trace.Trace, program string) bool {
-	var workers []int
 	for i, exit := range t.Exits {
-		if exit.Listened || exit.Status != 0 {
-			workers = append(workers, i+1)
+		if (exit.Listened || exit.Status != 0) && t.ProgramOf(i+1) == program {
+			return true
 		}
 	}
-	for _, refusal := range t.Refusals {
-		workers = append(workers, refusal.Worker)
-	}
-	for i := range t.Events {
-		if e := &t.Events[i]; e.IsRequest() || e.Checked || e.Kind == trace.Received {
-			workers = append(workers, e.Worker)
-		}
-	}
-	return slices.ContainsFunc(workers, func(worker int) bool { return t.ProgramOf(worker) == program })
+	dials := func(r trace.Refusal) bool { return t.ProgramOf(r.Worker) == program }
+	return slices.ContainsFunc(t.Refusals, dials) || t.Any(func(e *trace.Event) bool {
+		return (e.IsRequest() || e.Checked || e.Kind == trace.Received) && t.ProgramOf(e.Worker) == program
+	})
 }

@@ -37,8 +37,7 @@ func (s Search) excuses(f *finding.Finding) bool {
 // excuseLapses turns the search's failures into suspicions and returns them, if each follows a lapse and passes with
 // serial runs as the invariant. It adds its own runs to the budget.
 func (d *driver) excuseLapses(ctx context.Context, s Search, runner Runner) []*finding.Finding {
-	isTolerated := func(f *finding.Finding) bool { return !d.found.fails(f) }
-	failures := slices.DeleteFunc(slices.Clone(d.found.list), isTolerated)
+	failures := filter(d.found.list, d.found.fails)
 	isOtherBug := func(f *finding.Finding) bool { return !followsLapse(f) }
 	if !d.maySuspect() || slices.ContainsFunc(failures, isOtherBug) {
 		return nil
@@ -90,7 +89,7 @@ func (p *program) comparedEveryLapse() bool {
 			continue
 		}
 		f := facts.Examine(run.trace, p.profile)
-		if !slices.ContainsFunc(f.Holds, func(h *facts.Hold) bool { return f.LapseOf(h) != nil }) {
+		if !f.AnyHold(func(h *facts.Hold) bool { return f.LapseOf(h) != nil }) {
 			continue
 		}
 		if !p.model.ComparesContentsOf(run.trace) {

@@ -23,7 +23,7 @@ type redundancy struct {
 func (n *planner) findPoints(c *calmRuns) []point {
 	points := n.workload().faultPoints(c)
 	for i, p := range points {
-		earlier := slices.DeleteFunc(slices.Clone(points), func(q point) bool { return !q.precedes(p) })
+		earlier := filter(points, func(q point) bool { return q.precedes(p) })
 		isSameClass := func(q point) bool { return q.class() == p.class() }
 		points[i].redundancy = redundancy{
 			crashesAsEarlier: slices.ContainsFunc(earlier, p.crashesLike),

@@ -163,6 +163,6 @@ func (s Search) shard(all []plan.Plan) (plans []plan.Plan) {
 	return plans
 }
 
-func filter(plans []plan.Plan, keep func(plan.Plan) bool) []plan.Plan {
-	return slices.DeleteFunc(slices.Clone(plans), func(p plan.Plan) bool { return !keep(p) })
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !keep(x) })
 }

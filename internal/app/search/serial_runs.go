@@ -14,21 +14,18 @@ import (
 type serialRuns struct {
 	serial.Evidence
 	calibration *calibration
+	// everyone has the numbers of all workers.
+	everyone []int
 	// turn is the time between the starts of two workers.
 	turn time.Duration
-}
-
-// everyone returns the numbers of all workers.
-func (s *serialRuns) everyone() (workers []int) {
-	for i := range s.calibration.Workers {
-		workers = append(workers, i+1)
-	}
-	return workers
 }
 
 func (c *calibration) makeSerialRuns() (serial.Evidence, error) {
 	s := &serialRuns{calibration: c, turn: c.profile.Duration + time.Second}
 	s.Profile = c.profile
+	for i := range c.Workers {
+		s.everyone = append(s.everyone, i+1)
+	}
 	for _, pattern := range c.SerialIgnore {
 		s.Ignored = append(s.Ignored, regexp.MustCompile(pattern)) // the front end has compiled it
 	}
@@ -71,7 +68,7 @@ func (s *serialRuns) learnLoop() (err error) {
 		s.Reseeded.Second, err = s.run([]int{2}, nil)
 	}
 	if err == nil {
-		_, err = s.run(s.everyone(), nil)
+		_, err = s.run(s.everyone, nil)
 	}
 	return err
 }
@@ -79,7 +76,7 @@ func (s *serialRuns) learnLoop() (err error) {
 // learnArrivals needs all orders of all subsets only if the workers differ.
 func (s *serialRuns) learnArrivals() (err error) {
 	c := s.calibration
-	workers, reversed := s.everyone(), s.everyone()
+	workers, reversed := s.everyone, slices.Clone(s.everyone)
 	slices.Reverse(reversed)
 	orders := [][]int{reversed[:1], workers, reversed}
 	for n := 2; n < len(workers); n++ {
@@ -119,9 +116,9 @@ func (s *serialRuns) runSpread() error {
 	if c.profile.Workload.Serves() || c.Deployment.UsesServers() {
 		return nil
 	}
-	o, err := c.executor.experiment(s.job(s.everyone(), nil, s.turn+plan.ProbeInterval))
+	o, err := c.executor.experiment(s.job(s.everyone, nil, s.turn+plan.ProbeInterval))
 	if err == nil && !o.provesNothing() {
-		s.Runs = append(s.Runs, serial.Run{Trace: o.Trace, Order: s.everyone(), IsSpread: true})
+		s.Runs = append(s.Runs, serial.Run{Trace: o.Trace, Order: s.everyone, IsSpread: true})
 	}
 	return err
 }
@@ -129,7 +126,7 @@ func (s *serialRuns) runSpread() error {
 // runOrders runs each order of each subset of the workers, or if those are too many, lets each worker come first.
 func (s *serialRuns) runOrders() error {
 	const maxPermuted = 3 // workers, which have 15 orders
-	workers := s.everyone()
+	workers := s.everyone
 	s.IsPartial = len(workers) > maxPermuted
 	orders := rotations(workers)
 	if !s.IsPartial {
@@ -158,7 +155,7 @@ func (s *serialRuns) runCommands() error {
 		lists = sequences(commands, len(usual), true)
 	}
 	for _, list := range lists {
-		if _, err := s.run(s.everyone()[:len(list)], list); err != nil {
+		if _, err := s.run(s.everyone[:len(list)], list); err != nil {
 			return err
 		}
 	}

@@ -19,15 +19,12 @@ func (w pipeline) faultPoints(c *calmRuns) (points []point) {
 	hasRivals := func(o *outcome) bool { return len(o.plan.Starts) > 1 }
 	runs := append(slices.DeleteFunc(slices.Clone(c.together), hasRivals), c.together[0])
 	add := func(p point) {
-		i := slices.IndexFunc(points, p.equal)
-		if i >= 0 {
-			if p.endsWork {
-				points[i].endsWork = true
-			}
-			return
+		if i := slices.IndexFunc(points, p.equal); i < 0 {
+			points = append(points, p)
+			e.noteTime(p)
+		} else if p.endsWork {
+			points[i].endsWork = true
 		}
-		points = append(points, p)
-		e.noteTime(p)
 	}
 	for _, p := range w.pointsOf(runs...) {
 		add(p.towardsWork(e.warmup))
@@ -52,25 +49,19 @@ func (w pipeline) faultPoints(c *calmRuns) (points []point) {
 	return points
 }
 
-// firstWorks returns the first work that a program takes from each queue, in the first run that uses that queue. Work
-// may be a line of output.
-func (e *programSet) firstWorks(program string) (works []point) {
-	seen := map[trace.Hash]bool{}
-	for _, run := range e.workRuns {
-		for _, work := range run.FirstWorkPerQueue(program, e.warmup) {
-			if !seen[work.Queue] {
-				seen[work.Queue] = true
-				works = append(works, run.at(work.Event))
-			}
-		}
-	}
-	return works
-}
-
-// allFirstWorks returns [programSet.firstWorks] for all programs.
+// allFirstWorks returns the first work that each program takes from each queue, in the first run that uses that queue.
+// Work may be a line of output.
 func (e *programSet) allFirstWorks() (works []point) {
 	for _, scale := range e.programs {
-		works = append(works, e.firstWorks(scale.Program)...)
+		seen := map[trace.Hash]bool{}
+		for _, run := range e.workRuns {
+			for _, work := range run.FirstWorkPerQueue(scale.Program, e.warmup) {
+				if !seen[work.Queue] {
+					seen[work.Queue] = true
+					works = append(works, run.at(work.Event))
+				}
+			}
+		}
 	}
 	return works
 }
