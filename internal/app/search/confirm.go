@@ -6,13 +6,7 @@ import (
 )
 
 // confirmer turns a failing run into a finding: it tests the cause, shrinks the plan, and repeats the run.
-type confirmer struct {
-	program  *program
-	executor *executor
-	budget   *budget
-	found    *findings
-	evidence *evidence
-}
+type confirmer struct{ *executor }
 
 // consider tests and confirms the failure of a run, if it has one, and adds it unless its cause is known.
 func (c *confirmer) consider(o *outcome) (err error) {

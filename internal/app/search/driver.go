@@ -43,8 +43,8 @@ func newDriver(ctx context.Context, s Search, runner Runner) *driver {
 	found, e := newFindings(s, p.learner), newEvidence(p.Workers, s.Deployment)
 	x := newExecutor(p, runner, b, e, found)
 	d := &driver{
-		program: p, budget: b, executor: x, found: found, evidence: e, hasRun: map[string]bool{},
-		confirmer: &confirmer{program: p, executor: x, budget: b, found: found, evidence: e},
+		program: p, budget: b, executor: x, confirmer: &confirmer{x}, found: found, evidence: e,
+		hasRun: map[string]bool{},
 	}
 	if forecaster, ok := runner.(Forecaster); ok {
 		forecaster.Expect(d.forecast)
@@ -148,14 +148,17 @@ func withinBudget[In, Out any](b *budget, run func(In) (*Out, error), in In) (*O
 	return run(in)
 }
 
-// list announces the plans with one fault.
-func (d *driver) list(plans []plan.Plan) result {
-	listed := len(filter(plans, d.isWorthRunning))
-	if d.program.Listed != nil {
-		d.program.Listed(listed)
+// listPlans announces the plans with one fault.
+func (t sharedPhases) listPlans() (result, error) {
+	plans := filter(t.single.own, t.isWorthRunning)
+	if t.program.Quick {
+		plans = t.single.quick(plans)
 	}
-	d.budget.announce(ExpectedRuns(listed))
-	return result{covered: judge.Coverage{Requests: len(d.program.points)}}
+	if t.program.Listed != nil {
+		t.program.Listed(len(plans))
+	}
+	t.budget.announce(ExpectedRuns(len(plans)))
+	return result{covered: judge.Coverage{Requests: len(t.program.points)}}, nil
 }
 
 // ExpectedRuns returns about how many runs a pass needs for its plans with one fault, and for what follows them, such

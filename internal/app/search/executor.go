@@ -68,12 +68,6 @@ func (b *budget) count() {
 	}
 }
 
-// countRecalled counts a run that was not made again.
-func (b *budget) countRecalled() {
-	b.runs++
-	b.recalled++
-}
-
 // announce reports that some more runs are planned. A finding or a limit of the quick search may save some of them.
 func (b *budget) announce(runs int) {
 	b.planned = max(b.planned, b.made()+runs)
@@ -184,7 +178,8 @@ func (x *executor) experiment(j Job) (*outcome, error) {
 	switch {
 	case err != nil:
 	case o.isRecalled:
-		x.budget.countRecalled()
+		x.budget.runs++
+		x.budget.recalled++
 	default:
 		x.budget.count()
 	}
@@ -212,11 +207,10 @@ func (x *executor) goal(p plan.Plan) (*facts.Goal, error) {
 		return goal, nil
 	}
 	goal, err := x.runControl(control)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		x.goals[control.String()] = goal
 	}
-	x.goals[control.String()] = goal
-	return goal, nil
+	return goal, err
 }
 
 // giveUp ends the search at a run that proves nothing, unless a shortcut is to blame.

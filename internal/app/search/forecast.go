@@ -153,7 +153,7 @@ func (d *driver) openingJobs(p phase) []Job {
 	case startup:
 		opening = startup{trial.program, trial, p.found, p.isCalm}
 	case calmOrders:
-		opening = calmOrders{trial.ordersWithin(p.limit)}
+		opening = calmOrders{trial.orders().shortened(p.limit)}
 	case takeoverRuns:
 		opening = takeoverRuns{trial.program, trial, p.counted, p.targets}
 		later = trial.program.shard(trial.program.planner.takeoverPlans(p.targets))
@@ -163,10 +163,6 @@ func (d *driver) openingJobs(p phase) []Job {
 		return nil
 	}
 	return append(*asked, d.jobsFor(later)...)
-}
-
-func (d *driver) ordersWithin(limit int) *orderRuns {
-	return &orderRuns{program: d.program, lab: d, budget: d.budget, found: d.found, limit: limit}
 }
 
 // dryRun returns a driver that lists the jobs which it is asked to run, and then fails as if it were interrupted. It

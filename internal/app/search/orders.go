@@ -30,10 +30,11 @@ type orderRuns struct {
 	err        error
 }
 
-func newOrderRuns(p *program, l lab, b *budget, found *findings) *orderRuns {
-	r := &orderRuns{program: p, lab: l, budget: b, found: found}
-	if p.Workers > 1 {
-		r.limit = max(cmp.Or(p.Orders, options.DefaultOrders), 0)
+// orders returns the runs of orders within the user's limit.
+func (d *driver) orders() *orderRuns {
+	r := &orderRuns{program: d.program, lab: d, budget: d.budget, found: d.found}
+	if r.Workers > 1 {
+		r.limit = max(cmp.Or(r.Orders, options.DefaultOrders), 0)
 	}
 	return r
 }

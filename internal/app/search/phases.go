@@ -246,17 +246,6 @@ func (t sharedPhases) table() []row {
 	}
 }
 
-func (t sharedPhases) orders() *orderRuns {
-	return newOrderRuns(t.program, t.driver, t.budget, t.found)
-}
-
-func (t sharedPhases) listPlans() (result, error) {
-	if t.program.Quick {
-		return t.list(t.single.quick(t.single.own)), nil
-	}
-	return t.list(t.single.own), nil
-}
-
 // singleFaults has the plans with one fault, in the groups that the table of phases orders.
 type singleFaults struct {
 	// all has the plans of all shards. own has this shard's plans, and near those of them at the points near locks.
