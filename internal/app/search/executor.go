@@ -52,14 +52,6 @@ func (b *budget) hasCutShort(t *trace.Trace) bool {
 	return false
 }
 
-// note returns err, and marks the search as abandoned if err is [ErrAbandoned].
-func (b *budget) note(err error) error {
-	if errors.Is(err, ErrAbandoned) {
-		b.abandoned = true
-	}
-	return err
-}
-
 // count counts a run, whether or not the search goes on to judge it.
 func (b *budget) count() {
 	b.runs++
@@ -78,12 +70,11 @@ func (b *budget) announce(runs int) {
 
 // executor runs jobs, and judges their traces.
 type executor struct {
-	program   *program
-	runner    Runner
-	shortcuts Shortcuts
-	budget    *budget
-	evidence  *evidence
-	found     *findings
+	program  *program
+	runner   Runner
+	budget   *budget
+	evidence *evidence
+	found    *findings
 	// goals has the goal of each plan with probes and without faults.
 	goals map[string]*facts.Goal
 	// wasAsked has the key of each job that the runner has got.
@@ -93,12 +84,8 @@ type executor struct {
 }
 
 func newExecutor(p *program, runner Runner, b *budget, e *evidence, found *findings) *executor {
-	shortcuts, ok := runner.(Shortcuts)
-	if !ok {
-		shortcuts = noShortcuts{}
-	}
 	return &executor{
-		program: p, runner: runner, shortcuts: shortcuts, budget: b, evidence: e, found: found,
+		program: p, runner: runner, budget: b, evidence: e, found: found,
 		goals: map[string]*facts.Goal{}, wasAsked: map[string]bool{},
 	}
 }
@@ -242,21 +229,33 @@ func (x *executor) setProblem(o *outcome, why reason) {
 	x.evidence.problem = &problem{o.run, why.shownBy(shown)}
 }
 
+// ask calls a method of the runner's [Shortcuts], if it has any. After [ErrAbandoned] the search counts as abandoned.
+func (x *executor) ask(call func(Shortcuts) error) (err error) {
+	if shortcuts, ok := x.runner.(Shortcuts); ok {
+		err = call(shortcuts)
+	}
+	if errors.Is(err, ErrAbandoned) {
+		x.budget.abandoned = true
+	}
+	return err
+}
+
 // calibrateShortcuts lets the runner choose its [Shortcuts].
 func (x *executor) calibrateShortcuts(calm plan.Plan, deadline time.Time) error {
 	if x.program.log.isRewound() {
 		return nil
 	}
 	x.hasChosenShortcuts = true
-	return x.budget.note(x.shortcuts.Calibrate(x.budget.ctx, x.program.profile, calm, deadline))
+	return x.ask(func(s Shortcuts) error { return s.Calibrate(x.budget.ctx, x.program.profile, calm, deadline) })
 }
 
 // verifyShortcuts returns [ErrRestart] if a shortcut changes the run of a plan.
 func (x *executor) verifyShortcuts(p plan.Plan) error {
-	return x.budget.note(x.shortcuts.Verify(x.budget.ctx, x.program.profile, p))
+	return x.ask(func(s Shortcuts) error { return s.Verify(x.budget.ctx, x.program.profile, p) })
 }
 
 // verifyPass returns [ErrRestart] if a shortcut changes the runs of a sample of plans.
 func (x *executor) verifyPass(plans []plan.Plan) error {
-	return x.budget.note(x.shortcuts.VerifyPass(x.budget.ctx, x.program.profile, plans, x.budget.deadline))
+	b := x.budget
+	return x.ask(func(s Shortcuts) error { return s.VerifyPass(b.ctx, x.program.profile, plans, b.deadline) })
 }

@@ -63,14 +63,3 @@ var (
 	// ErrAbandoned means that the deadline or the context has prevented a run.
 	ErrAbandoned = errors.New("a run was prevented")
 )
-
-// noShortcuts stands in for a runner that takes none.
-type noShortcuts struct{}
-
-func (noShortcuts) Calibrate(context.Context, *facts.Profile, plan.Plan, time.Time) error { return nil }
-
-func (noShortcuts) Verify(context.Context, *facts.Profile, plan.Plan) error { return nil }
-
-func (noShortcuts) VerifyPass(context.Context, *facts.Profile, []plan.Plan, time.Time) error {
-	return nil
-}
