@@ -34,6 +34,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/generator"
 	"github.com/holdfast-io/holdfast/tests/internal/generator/client"
 	"github.com/holdfast-io/holdfast/tests/internal/generator/program"
+	"github.com/holdfast-io/holdfast/tests/internal/phasecount"
 	"github.com/holdfast-io/holdfast/tests/internal/selfexec"
 )
 
@@ -41,6 +42,7 @@ import (
 const commandVariable = "GENERATED_COMMAND"
 
 func TestMain(m *testing.M) {
+	phasecount.Install()
 	if os.Getenv(commandVariable) != "" {
 		cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main()
 	}

@@ -80,18 +80,24 @@ func describeVerdict(t *testing.T, report reports.Gate) (verdict, details string
 	return verdict, details
 }
 
+// checkForm compares the report of one form with the known answer, and returns its verdict.
+func checkForm(t *testing.T, e known.Entry, form string, report reports.Gate) string {
+	t.Helper()
+	verdict, details := describeVerdict(t, report)
+	t.Logf("%s as %s: %s (%s)", e.Name, form, verdict, details)
+	isMissed := !e.Sound() && e.Missed == "" && report.ExitCode != reports.ExitViolation
+	isDoubted := e.Sound() && report.ExitCode != reports.ExitExpected
+	if isMissed || isDoubted {
+		t.Errorf("%s has the wrong verdict: %s", form, verdict)
+	}
+	return verdict
+}
+
 // testForms demands one verdict and one cause of all forms of an application.
 func testForms(t *testing.T, e known.Entry, forms ...string) {
 	var first string
 	for i, form := range forms {
-		report := searchForm(t, e.App, form)
-		verdict, details := describeVerdict(t, report)
-		t.Logf("%s as %s: %s (%s)", e.Name, form, verdict, details)
-		isMissed := !e.Sound() && e.Missed == "" && report.ExitCode != reports.ExitViolation
-		isDoubted := e.Sound() && report.ExitCode != reports.ExitExpected
-		if isMissed || isDoubted {
-			t.Errorf("%s has the wrong verdict: %s", form, verdict)
-		}
+		verdict := checkForm(t, e, form, searchForm(t, e.App, form))
 		if i == 0 {
 			first = verdict
 		} else if verdict != first {

@@ -4,6 +4,7 @@ package verdicts
 
 import (
 	"flag"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/phasecount"
 )
 
 // TestSearch runs the whole search for every entry.
@@ -57,4 +59,22 @@ func TestForms(t *testing.T) {
 	load(t).of(known.Application).each(t, func(t *testing.T, e known.Entry) {
 		testForms(t, e, strings.Split(*chosenForms, ",")...)
 	})
+}
+
+// TestPhases prints what each phase of the quick search costs and finds, and demands the right verdict of each search
+// that has all its phases.
+func TestPhases(t *testing.T) {
+	var count phasecount.Count
+	for _, e := range load(t).of(known.Application) {
+		t.Run(e.ID(), func(t *testing.T) {
+			var searches []reports.Gate
+			count.Add(t, e.Name, func() bool {
+				report := searchForm(t, e.App, "command")
+				searches = append(searches, report)
+				return report.ExitCode == reports.ExitViolation
+			})
+			checkForm(t, e, "command", searches[0])
+		})
+	}
+	fmt.Print(&count)
 }

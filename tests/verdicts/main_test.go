@@ -22,6 +22,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
+	"github.com/holdfast-io/holdfast/tests/internal/phasecount"
 )
 
 // Environment variables that select the role of a child process.
@@ -34,6 +35,7 @@ const (
 var root, _ = filepath.Abs("../..")
 
 func TestMain(m *testing.M) {
+	phasecount.Install()
 	if os.Getenv(commandVariable) != "" {
 		cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main()
 	}

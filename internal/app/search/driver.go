@@ -80,7 +80,7 @@ func (d *driver) run(table []row) error {
 		d.outlook.rows, d.outlook.plans = table[i:], nil
 		d.found.isEarly = r.isEarly
 		before := d.budget.runs
-		err := d.runPhase(r)
+		err := d.runAudited(r)
 		if r.quota == uncounted {
 			d.extraRuns += d.budget.runs - before
 		}
