@@ -1,7 +1,21 @@
 //go:build linux && (integration || long)
 
 // Package generated compares the verdicts of holdfast with the known answers of generated programs.
-// See docs/explanation/generated-programs.md.
+// Package generator has the method, and docs/explanation/generated-programs.md the results.
+//
+// This measures the rates, and the flags below select other programs:
+//
+//	go test -tags integration ./tests/generated -v -timeout 0 -run TestRates -seed 7 -programs 100
+//
+// It fails if a correct program is accused, if over 3% of the bugs pass a quick search or over 1% a full search, or if
+// over 5% of the programs get no verdict. A wrong verdict that goes away with -name-lock is due to the recognition of
+// locks. TestSerialRates fails if over 3% of the bugs that repeat an effect or lose an update pass, or if --serial
+// hides a bug that is found without any invariant.
+//
+// TestShow prints the report of one program. With "-plan witness" it makes the run in which the model has found the
+// harm. If holdfast reports the bug in that run, its search lacks a plan. If the schedule shows the harm and holdfast
+// excuses it, a rule is wrong. The model has other latencies, so a witness with a narrow window may need its start
+// times adjusted.
 package generated
 
 import (

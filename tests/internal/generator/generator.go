@@ -1,5 +1,39 @@
 // Package generator draws programs whose verdicts are known, and grades the verdicts that holdfast gives them.
-// See docs/explanation/generated-programs.md. Package tests/generated connects it to holdfast.
+// Package tests/generated connects it to holdfast, and docs/explanation/generated-programs.md has the results.
+//
+// The answers have two sources. The generator plants one bug or none, and program/bugs.go lists the causes that count
+// as a right diagnosis; an LLM wrote that table from the pages of the causes. Package model then runs the same program.
+// If it finds no harm in a planted bug, the program is left out and listed. If it finds harm in a correct program, the
+// test fails.
+//
+// Programs are drawn in families. The base has the default in each neutral dimension, and five or more variants change
+// some of them. Every fourth family is correct. A program that has another form, a database or a log runs as real
+// processes, which costs ten times as much as a function.
+//
+// A wrong verdict gets one of these grades:
+//
+//	accused      holdfast fails a correct program
+//	false-pass   it passes a program with a bug
+//	unknown      it gives no verdict
+//	wrong-cause  it names a cause that is neither the bug nor one of its consequences
+//	vague        it fails the program, but does not name the bug
+//	other-cause  it names the bug, but differently than in the base
+//
+// In the table of rates, "unlike base" counts the variants that get another verdict than their base, or none of its
+// causes.
+//
+// A wrong verdict that you find by hand becomes a dimension, where it can. Ask which difference should not have
+// mattered, and add it, so that it is combined with every bug. A new value changes the programs of the fixed seed, so
+// review tests/generated/testdata/misses.txt.
+//
+//   - A part of a lock in Redis has its name and the parts that it goes with in program/parts.go, and its requests in
+//     program/compose.go.
+//   - Any other lock, harmless traffic or a bug is a row in locks.go, noise.go or bugs.go of package program. The
+//     commands and statements that it needs go into keyspace.go or database.go of package model.
+//   - A dimension is a field and a row in program/spec.go, and its name in the variants below.
+//   - Another database is a value of "data", with its statements in program/sql.go and its driver in package client.
+//   - An option of the test is a dimension that tests/generated/holdfast_test.go turns into flags, as it does with
+//     "form".
 package generator
 
 import (

@@ -1,5 +1,18 @@
 // Package model finds out whether a generated program can do harm. It runs the program in a small simulator of its
 // own, with each single fault at each request. It shares no code with holdfast, and does not look at the planted bug.
+//
+// It tries ten faults at each of a worker's first 24 requests, with several arrival times for two rivals. The program
+// reports when it acquires, extends and releases, so the model infers nothing. It finds one of these harms:
+//
+//   - Damage: the invariant breaks, and no delayed holder has written after its lease.
+//   - Stuck: nobody can get the lock a week later.
+//   - Conduct: a worker releases or extends a lease that another is using, or breaks the invariant after it has learned
+//     that its lock is gone.
+//
+// A delayed holder that writes too late is the design limit, and no harm.
+//
+// A test sends the programs' requests to the model and to real Redis and PostgreSQL servers, and compares the replies.
+// That comparison has no faults, and no lease expires in it.
 package model
 
 import (

@@ -1,5 +1,42 @@
 // Package program interprets a [Spec] as a program that uses a lock. The same code runs under holdfast and in the
 // model, because it reaches servers and time only through a [Host].
+//
+// These dimensions decide what a program does:
+//
+//	bug        the planted bug; see bugs.go
+//	wait       if the lock is taken: skip the work, poll, or poll until a timeout of half a lease
+//	length     the work is short (a tenth of the lease), instant, or long (one and a half leases)
+//	renew      by a watchdog thread, or inline between parts of the work
+//	verify     whether the holder checks its lock before it writes
+//	work       raise a counter, sell the last item in stock, do a job once, or make a transfer
+//	store      the type of the data in Redis, or only a marker that lasts for a day
+//	commit     how the writes to Redis are made atomic
+//	effect     each piece of work leaves an entry in a journal, or makes a call to another service
+//	invariant  the test has a check, uses --serial, or has none
+//
+// The others are neutral:
+//
+//	lock       a combination of parts (parts.go), or a named lock in Redis or a database (locks.go)
+//	zone       the time zone of a lock's time in text or in a row: UTC, east (+09:00) or west (-08:00)
+//	batch      the data is used apart from the lock, or is read with the acquire or written with the release
+//	name       the name of the lock
+//	lease      its length, with which the program's other times scale
+//	data       the server that has the data
+//	database   with mysql, that server takes the place of PostgreSQL, at the isolation level READ COMMITTED
+//	rowkey     the primary key of a lock's row is its name, or an ID from a sequence beside a unique name
+//	noise      harmless traffic, joined with "+"; see noise.go
+//	payload    the text of an entry or a call is constant, or has a random reference in a form, in prose or in JSON
+//	log        the program prints each request to a server, the start and end of each round, a banner, or all three
+//	marker     a "done" key that lets later workers skip the lock: permanent, expiring, or exclusive (set with NX)
+//	retry      after an error, reads and requests to the lock are repeated once, or three times with a backoff
+//	script     scripts are sent as text, or by their digest first
+//	life       the program's role
+//	form       how the test names the program
+//
+// "lock=json+value+since-iso+free+watch" is a JSON document with its owner and the time of the acquire as ISO text. A
+// release sets the owner to "free", and each step uses WATCH and MULTI. A hash of the [Parts] divides the combinations
+// without a name: two thirds are open, and one third is reserved. Work on holdfast only with the open ones, so that the
+// reserved ones measure how it does with locks that it has never seen.
 package program
 
 import (
@@ -71,7 +108,7 @@ const MySQL = "mysql"
 // Surrogate is the value of the dimension "rowkey" with which each row of a lock gets an ID, as with an ORM.
 const Surrogate = "id"
 
-// Dimensions is sorted by name. docs/explanation/generated-programs.md describes the values.
+// Dimensions is sorted by name. The package comment describes them.
 var Dimensions = []Dimension{
 	{"batch", batches, true, func(s *Spec) *string { return &s.Batch }},
 	{"bug", namesOf(Bugs, None), false, func(s *Spec) *string { return &s.Bug }},
