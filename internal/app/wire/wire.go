@@ -1,9 +1,3 @@
-// Package wire has all that holdfast knows about the protocols that applications speak. Each is one [Protocol] in
-// the table of protocol.go. Its [Decoder] finds what a request says, whether it changes data, and what the reply
-// was. For a real server, its [Framer] finds where a reply ends, and its [Login] lets a copied program log in again.
-//
-// Every request and reply has two descriptions. Its Text has the data as it was sent, and is for
-// comparisons only. Its Shown is for reports.
 package wire
 
 import (
