@@ -9,6 +9,9 @@
 //
 // The built-in model of Redis has no Sentinel and no Redis Cluster; for those, a [Backend] supplies real
 // servers. Package process is the real-time counterpart of this package.
+//
+// Each connection is an ordered stream under every fault: data arrives once and in order, and after a loss nothing more
+// arrives. No two messages arrive at the same instant.
 package sim
 
 import (

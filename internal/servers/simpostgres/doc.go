@@ -6,4 +6,12 @@
 //
 // A [Provider] creates an empty database once. Each run starts a server on a copy of it, and no server runs between two
 // runs.
+//
+// During a stall, requests and timeouts wait, and afterwards the overdue timeouts fire first. After a kill the server
+// recovers from its log: sessions, advisory locks and open transactions end, and a sequence skips up to 32 values. The
+// database's temporary directory is removed just after holdfast has exited.
+//
+// Three verdicts of an advisory lock differ from those in real time. In the two crash-restart scenarios the recovery
+// takes no time, so the rival comes before the holder has finished or noticed. In reset-during-acquire a proxy does not
+// delay the handshake, which shifts the clients' turns.
 package simpostgres

@@ -5,6 +5,10 @@
 // Package sim still simulates the clients and their links. This package adds the servers, which
 // run one at a time, the network between them, their faults and their trace. A topology boots once
 // per process, and each run gets a copy of it.
+//
+// For etcd, the seed decides which member leads at the start, and chooses one of four boots, whose election timeouts
+// differ. Each client of the built-in lock is a copy of holdfast in virtual time, because gRPC depends on the order of
+// goroutines, maps and select.
 package simservers
 
 import (
