@@ -4,7 +4,26 @@
 //
 // It runs nothing and depends on no lock, world or scenario: everything that a check needs
 // is in the history and its header. The terms belief, guaranteed lease, overrun and broken
-// are defined in docs/explanation/concepts.md and beside the code.
+// are defined in docs/explanation/judging-a-lock.md and beside the code.
+//
+// A fault excuses a violation only if it struck that client, or a node that the client needed, at that time, and was
+// large enough. The size of a pause or a stall is its length, and that of a clock its step or drift. A delayed message
+// counts with its delay, and a slow link with ten times its delay, because a call on a new connection sends several
+// messages. Any other fault is always large enough. The sizes are added up, and a total below 25 ms, or a fortieth of
+// the TTL if that is less, excuses nothing. A fault on one command counts until three TTLs after the client has sent
+// its next one.
+//
+// The checks also allow for what a lock cannot know or help:
+//
+//   - A command is not responsible for what a replica has received from its primary, or for what a restart with old
+//     data has undone.
+//   - A renewal on a replaced primary that still has the key, or on a promoted replica that has a copy, breaks no
+//     continuity. The time in which that primary still renews does not delay a notice of loss.
+//   - A key whose node's clock has gone back may last longer by that step.
+//   - A wait is no deadlock while a participant is paused or cut off.
+//   - A semaphore's permit counts from the invocation of its acquire, because its score may come from the client's
+//     clock.
+//   - Whatever a real node did while its trace was disconnected is ignored.
 package checker
 
 import (

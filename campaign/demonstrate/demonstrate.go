@@ -6,6 +6,14 @@
 // not be so. A simulated run is deterministic, so it is replayed up to that moment and then
 // varied as the suspicion predicts. What callers see decides. A run on real servers cannot
 // be replayed, and is compared with one in the simulator.
+//
+// A blocked lock confirms a suspicion only if the suspected key was there during the wait, and the waiters sent
+// commands. So a client that hangs, or refuses by itself, confirms nothing about a key. Other harm confirms it only if
+// the replay has the suspected violation before the harm, with one of the harmed clients. Otherwise the harm is
+// reported under its own title.
+//
+// In a run with more than 20 faults, harm in the run itself is tried first. The replays for suspected bugs may then
+// have three times the run's events, and design limits are not replayed.
 package demonstrate
 
 import (

@@ -1,6 +1,17 @@
 // Package facts derives from a history what the checks share: who held the lock when, by belief
 // and by guaranteed lease; the state and owner of each key on the servers; and which faults were
 // active and whom they affected.
+//
+// The guaranteed lease of an acquisition follows these rules:
+//
+//   - The TTL counts from the invocation, because the server cannot have executed the command earlier. If the server
+//     trace contains the command, it counts from the execution, minus Redis's resolution of one millisecond.
+//   - A background renewal is a command from the holder's client after which the key has the same owner and at least 5%
+//     of a TTL more time left.
+//   - On independent nodes, the TTL counts from the moment a majority is reached. If five nodes are set at times 1, 2,
+//     3, 8 and 9, the lease is guaranteed until 3 + TTL.
+//   - Without a trace, a waiting client's lease counts from the earliest possible grant: a moment when no other
+//     guaranteed lease was active or began within the next TTL.
 package facts
 
 import (

@@ -9,6 +9,8 @@
 //
 // Each family also has its own random stream. Leaving one out therefore does not move the others, and a longer
 // run begins like a shorter one. The result is an ordinary plan, which can be saved and shrunk like any other.
+//
+// Two in three faults of a client aim at the holder, half of those at its grant, its write or its release.
 package randomfaults
 
 import (

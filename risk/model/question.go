@@ -5,6 +5,12 @@
 // fault did harm; logs and configured rates give how often it occurs. Simultaneous faults
 // are too rare to sample, so a report searches the largest ones in pairs.
 // docs/explanation/risk-model.md describes the model and its limits.
+//
+// In the search for pairs, a fault strikes one node, a quorum lock has a bare majority, a partition may be shorter than
+// its length in the input, and a restart longer. If the longest pause does harm alone, pairs get the longest logged
+// pause that does not. If the longest hold of a table is harmed without a pair, the average hold is searched too. The
+// alternatives are not searched. With a table of holds, the rate of independent faults is weighted by the square of
+// each hold's length.
 package model
 
 import (

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"image/png"
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -71,49 +69,19 @@ func scenariosPage(t *testing.T) string {
 	var b bytes.Buffer
 	b.WriteString(manual.Notice + `# Built-in scenarios
 
-Each name links to the [scenario file](scenarios.md), which has the timeline and the source. The last column lists the
-scenario's locks with their [expected results](scenarios.md#expect); checks that are not listed pass. Scenarios for
+Each name links to the [scenario file](scenarios.md), which has the timeline, the source and the [expected results](scenarios.md#expect).
+[A matrix](../how-to/matrix.md) shows what each does to each lock. Scenarios for
 [Sentinel](../explanation/sentinel.md) and [Redis Cluster](../explanation/redis-cluster.md) need a redis-server.
 
-| Scenario | Description | Expected results |
-|---|---|---|
+| Scenario | Description |
+|---|---|
 `)
 	for _, name := range scenarios.Names() {
 		s, err := scenarios.Load(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		fmt.Fprintf(&b, "| [%s](../../scenarios/%[1]s.yaml) | %s | %s |\n", name, manual.Cell(s.About), expectations(s))
+		fmt.Fprintf(&b, "| [%s](../../scenarios/%[1]s.yaml) | %s |\n", name, manual.Cell(s.About))
 	}
 	return b.String()
-}
-
-// expectations lists a scenario's locks, grouped by their expected results.
-func expectations(s *scenarios.Scenario) string {
-	if s.Random != nil {
-		return strings.Join(s.Locks, ", ") + ": none; [only a bug fails it](../how-to/random-faults.md)"
-	}
-	var results []string
-	locks := map[string][]string{}
-	for _, lock := range s.Locks {
-		expected := s.ExpectedOf(lock)
-		var parts []string
-		for _, check := range slices.Sorted(maps.Keys(expected)) {
-			if expected[check] != "pass" {
-				parts = append(parts, check+" `"+expected[check]+"`")
-			}
-		}
-		result := "pass"
-		if len(parts) > 0 {
-			result = strings.Join(parts, ", ")
-		}
-		if locks[result] == nil {
-			results = append(results, result)
-		}
-		locks[result] = append(locks[result], lock)
-	}
-	for i, result := range results {
-		results[i] = "**" + strings.Join(locks[result], ", ") + "**: " + result
-	}
-	return strings.Join(results, "<br>")
 }

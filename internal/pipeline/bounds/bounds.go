@@ -15,6 +15,9 @@
 //	search.go     the verdict; limits.go has the value at which each bound changes it
 //	witness.go    the scenario that shows a harm, and its description
 //	result.go     the answer; words.go has its phrases, and text.go prints it
+//
+// A limit is found by bisection, and a full search at the rounded value confirms it. On a store without a trace, the
+// holder's last request before the grant stands for the vote, and each request during the hold for a renewal.
 package bounds
 
 import (

@@ -3,6 +3,21 @@
 // at the time. That a kind of fault has occurred somewhere in a run is never evidence.
 //
 // A [Trace] indexes a history once. Each question then takes logarithmic time, plus the events that it is about.
+//
+// Each excuse needs its own evidence:
+//
+//   - The servers are responsible if both holders had a quorum, nodes that voted for the rival had lost the holder's
+//     key or expired it early, and the rival lacks a quorum without those votes. For a fencing token, a node's counter
+//     must have fallen back between the two grants.
+//   - A pause must last a tenth of the TTL and cover the end of this lease, or be as long as the overstay.
+//   - A renewal has failed if faults or error replies kept this holder from a quorum of the nodes that had its key,
+//     during its last lease.
+//   - A write is late if it arrived after its hold, and the two writers did not overlap through a bug.
+//   - A key is excused until it expires if a call of this acquisition timed out, or met a fault between its client and
+//     the key's node.
+//
+// A clock's error is read from the trace, so steps, rates and the healing of a slow clock count alike. If a holder
+// outlives its lease anyway, a clock that ends it less than a twentieth of the TTL early is not the cause.
 package attribution
 
 import (
