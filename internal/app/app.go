@@ -15,6 +15,17 @@
 //	ahead     runs jobs on all cores, also before the search asks for them
 //
 // A worker is a program (package subprocess) or a Go function (package runner).
+//
+// An experiment repeats a failing run with its suspected cause ruled out. If the invariant still breaks, the report
+// explains the experiment's run instead.
+//
+//   - If a key has expired, it renews that key, and the holder's other keys that expired with it.
+//   - If a deadline in a value, a score or a row has passed, it makes the rivals wait, or stops the database's clock.
+//   - It leaves out a failover, a wrong clock, or the loss of an idle connection.
+//   - If a worker deletes another's lock, it sends that request to another key, unless an acquire has the same keys and
+//     the same kinds of arguments.
+//   - If a worker reads before it has the lock, or workers use different locks, it delays the read until the rival has
+//     written.
 package app
 
 import (

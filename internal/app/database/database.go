@@ -6,6 +6,18 @@
 // each [Session].
 //
 // The files whose names begin with postgres or mysql have all that differs between the servers.
+//
+// Triggers report the changed rows. In PostgreSQL they change no reply, but pg_trigger has them as internal, and
+// relhastriggers is true. In MySQL, the rows of a prepared XA transaction count as uncommitted if another session ends
+// it. A client of MySQL or MariaDB gets the same replies as without the triggers, with these exceptions:
+//
+//   - On both, REPLACE of an identical row counts two rows in place of one, in a table that has a trigger of its own
+//     for INSERT. On MariaDB, the count of a CALL does so for any table.
+//   - On MariaDB, an UPDATE of several tables that stores NULL in a NOT NULL column may store the empty value in place
+//     of failing.
+//   - On both, after "Column cannot be null", SHOW WARNINGS may have or lack a further "Unknown error".
+//   - On MySQL, an UPDATE after that error may get the error too, within the same procedure or under LOCK TABLES.
+//   - On MariaDB, the reply to the DELETE of a whole table of MyISAM has the flag that no index was used.
 package database
 
 import (

@@ -5,6 +5,9 @@
 // run, so a wrong prediction can hide a bug but cannot invent one. A prediction counts as complete
 // only if its walk through the orders has ended and no run has contradicted it. It assigns a line of
 // output to the request before it.
+//
+// Orders cannot be predicted if the program uses a database, files or real Redis servers, if a worker has several
+// threads or never ends, or if it sends a blocking command, a command for a stream, or SCAN.
 package orders
 
 import (

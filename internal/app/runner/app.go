@@ -15,6 +15,10 @@
 //     Goroutines that woke at the same instant would race, and the seed would not reproduce the run.
 //   - A turn is one step of a plan with an order: one worker sends its request, gets the reply, and runs until its
 //     next request or its end. The requests of the other workers are held meanwhile.
+//
+// A time in SQL may lack its zone. The runner chooses the zone in which no stored time is in the past, no cutoff is in
+// the future, and one of the times is the present. If no zone has such a time, the times are taken to be as near as
+// possible.
 package runner
 
 import (
