@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -30,6 +31,7 @@ func commandsPage(t *testing.T) string {
 	for _, c := range commands {
 		fmt.Fprintf(&b, "| [%s](#holdfast-%[1]s) | %s |\n", c.Name(), manual.Cell(c.Short))
 	}
+	shared := sharedFlags(commands)
 	for _, c := range commands {
 		text := c.UseLine()
 		if c.Long != "" {
@@ -42,18 +44,62 @@ func commandsPage(t *testing.T) string {
 		if c.Name() == testVerb {
 			for _, group := range testFlagGroups {
 				fmt.Fprintf(&b, "\n### %s\n\n```text\n%s\n```\n", group.title, group.introduction)
-				b.WriteString(flagTable(group.flagsOf(c, true)))
+				b.WriteString(flagTable(group.flagsOf(c, true), shared))
 			}
 		} else if c.HasAvailableFlags() {
-			b.WriteString(flagTable(c.Flags()))
+			b.WriteString(flagTable(c.Flags(), shared))
 		}
 	}
+	b.WriteString("\n## Shared flags\n" + flagTableHead + strings.Join(shared, ""))
 	return b.String()
 }
 
-func flagTable(flags *pflag.FlagSet) string {
-	table := "\n| Flag | Default | Description |\n|---|---|---|\n"
-	flags.VisitAll(func(f *pflag.Flag) { table += flagRow(f) })
+const flagTableHead = "\n| Flag | Default | Description |\n|---|---|---|\n"
+
+// sharedFlags returns the rows that the page has only once, because they are the same for several commands.
+// Only the most common meaning of a flag's name is shared, so that the name finds one row.
+func sharedFlags(commands []*cobra.Command) []string {
+	uses, commonest := map[string]int{}, map[string]string{}
+	for _, c := range commands {
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			row := flagRow(f)
+			if row == "" {
+				return
+			}
+			uses[row]++
+			if uses[row] > uses[commonest[f.Name]] {
+				commonest[f.Name] = row
+			}
+		})
+	}
+	var rows []string
+	for _, name := range slices.Sorted(maps.Keys(commonest)) {
+		if row := commonest[name]; uses[row] >= leastSharers {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// leastSharers is the number of commands from which a flag counts as shared.
+const leastSharers = 3
+
+func flagTable(flags *pflag.FlagSet, shared []string) string {
+	var table string
+	var names []string
+	flags.VisitAll(func(f *pflag.Flag) {
+		if row := flagRow(f); slices.Contains(shared, row) {
+			names = append(names, "`--"+f.Name+"`")
+		} else {
+			table += row
+		}
+	})
+	if table != "" {
+		table = flagTableHead + table
+	}
+	if len(names) > 0 {
+		table += "\n[Shared flags](#shared-flags): " + strings.Join(names, ", ") + ".\n"
+	}
 	return table
 }
 
