@@ -6,6 +6,19 @@
 // changed since. Faults use only the operations of package cluster and work in every world
 // that supports them. Faults that overlap on a target combine by one rule, in combine.go.
 // To add a fault, see docs/how-to/extending.md.
+//
+// The What of an [Effect] appears in histories and reports, so it must make sense alone. If Inject fails, it must undo
+// any partial effect, and the run fails. If the error is a cluster.Impossible, the fault is skipped instead.
+//
+//   - Parameters are fields with yaml tags, and durations have the type [Span]. The [Scene] resolves selectors.
+//     checkFault in scenarios/targets.go validates the parameters.
+//   - Heal is called once, even after Ctrl-C. If it returns a cluster.Impossible, it is called again later. Over heals
+//     the fault at once.
+//   - A lasting state must combine with other faults, which know nothing of what a fault does to the world directly. So
+//     pass the scene to a built-in fault, or add a claim with claimNodes or claimLinks. A new kind of state needs its
+//     rule in combine.go, and a row in internal/testkit/faultpairs/kinds.go.
+//   - A new operation needs a method and an ability in cluster/cluster.go, and an implementation in cluster/sim and, if
+//     possible, cluster/process. In a world without the ability, the run is unknown.
 package nemesis
 
 import (
