@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// ComparisonSeeds is how many runs of each case the committed page has.
+// ComparisonSeeds is the default number of runs of each case.
 const ComparisonSeeds = 5
 
 // Comparison injects the same faults into Redis topologies and their usual alternatives, and writes the page. The
@@ -132,7 +132,7 @@ func (c *comparison) choices() {
 		},
 		{
 			"they cause damage, and the resource cannot check tokens",
-			listed(steady) + ", and keep the holder's work shorter than its lease",
+			listed(steady) + ", and keep the holder's work and pauses shorter than its lease",
 			"of the server faults that [could be injected](#not-tested), none led to two holders, " +
 				"and the runs with random faults were linearizable",
 		},

@@ -81,7 +81,7 @@ func systems() []system {
 			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: durable}},
 		{Name: "ZooKeeper", Lock: "zookeeper", About: "the sequential ephemeral recipe on three servers; the fencing token is the czxid",
 			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: durable}},
-		{Name: "PostgreSQL row", Lock: "postgres", About: "a row with an expiry, acquired by one conditional UPDATE; the fencing token is a counter in the row",
+		{Name: "PostgreSQL row", Lock: "postgres", About: "a row with an expiry, acquired by one conditional UPDATE; the fencing token comes from a sequence",
 			Instead: map[string]string{serverForgets: ""}, Absent: map[string]string{serverForgets: "a grant is acknowledged only after it is written to disk"}},
 		{Name: "PostgreSQL advisory lock", Lock: "postgres-advisory", About: "pg_advisory_lock: held by a connection, with no TTL and no fencing token",
 			Instead: map[string]string{serverForgets: "", serverClock: "", pausedGuarded: ""},
