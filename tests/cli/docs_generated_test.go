@@ -69,8 +69,8 @@ func scenariosPage(t *testing.T) string {
 	var b bytes.Buffer
 	b.WriteString(manual.Notice + `# Built-in scenarios
 
-Each name links to the [scenario file](scenarios.md), which has the timeline, the source and the [expected results](scenarios.md#expect).
-[A matrix](../how-to/matrix.md) shows what each does to each lock. Scenarios for
+Each name links to the [scenario file](scenarios.md), which has the timeline, the source and the
+[expected results](scenarios.md#expect). [A matrix](../how-to/matrix.md) shows what each does to each lock. Scenarios for
 [Sentinel](../explanation/sentinel.md) and [Redis Cluster](../explanation/redis-cluster.md) need a redis-server.
 
 | Scenario | Description |
