@@ -352,12 +352,23 @@ func (p point) isWaiting() bool {
 // racesOutsideLock reports whether it would matter if a rival acquired, worked and released right after this request.
 // It would if the request:
 //
-//   - reads the invariant's data without holding a lease;
+//   - reads the invariant's data without holding a lease, or any data on which a write of its next hold rests;
 //   - releases a lock, and the worker writes that data afterwards;
 //   - finds the lock free before the worker acquires it.
 func (p point) racesOutsideLock() bool {
 	readsData := !p.holdsLease() && p.IsChecked(p.event) && !p.request().Works()
-	return readsData || (p.releases() && p.precedesUnlockedWrite()) || p.HoldAfterLook(p.event) != nil
+	releasesBeforeWrite := p.releases() && p.precedesUnlockedWrite()
+	return readsData || releasesBeforeWrite || p.HoldAfterLook(p.event) != nil || p.readsForHold()
+}
+
+// readsForHold reports whether the request reads data without a lock, and its worker next writes that data under one.
+func (p point) readsForHold() bool {
+	isOwn := func(u facts.Use) bool { return u.Event >= p.event && p.Events[u.Event].Worker == p.request().Worker }
+	return p.isUnlocked() && slices.ContainsFunc(p.Data(), func(uses facts.Data) bool {
+		own := filter(uses, isOwn)
+		isRead := len(own) > 1 && own[0].Event == p.event && own[0].Reads
+		return isRead && own[1].Overwrites() && p.IsLocked(own[1].Event)
+	})
 }
 
 // precedesUnlockedWrite reports whether the worker's next use of the invariant's data is a write without a lease.

@@ -160,7 +160,7 @@ func (p point) precedesOwnerCheck() bool {
 
 // isBookkeeping reports whether a request belongs to the loop around the work of a program that never ends.
 func (n *planner) isBookkeeping(p point) bool {
-	isUnrelated := p.remoteness() != aroundLock && !p.IsChecked(p.event)
+	isUnrelated := p.remoteness() != aroundLock && !p.IsChecked(p.event) && !p.readsForHold()
 	return n.workload().hasFixedStop && isUnrelated && len(n.profile.Locks) > 0
 }
 
