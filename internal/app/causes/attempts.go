@@ -33,8 +33,8 @@ func belongsTo(f *facts.Facts, h *facts.Hold, event int) bool {
 	return !hasAskedAgain(f, h, event) || completesUpdate(f, h, event)
 }
 
-// hasAskedAgain reports whether the thread of an event has asked for a lock since the end of a hold. A request
-// leaves no event if its server is unavailable, so work that needs the lock then stands for an attempt.
+// hasAskedAgain reports whether the thread of an event has asked for a lock, or taken a job, since the end of a hold.
+// A request leaves no event if its server is unavailable, so work that needs the lock then stands for an attempt.
 func hasAskedAgain(f *facts.Facts, h *facts.Hold, event int) bool {
 	if unavailableBefore(f, h.To, event) != "" && f.NeedsLock(event) {
 		return true
@@ -49,7 +49,8 @@ func hasAskedAgain(f *facts.Facts, h *facts.Hold, event int) bool {
 		// The hold of another thread on another lock is unrelated to this thread's work.
 		isOtherWork := thread != f.Events[h.Acquire].Thread && key != h.Key
 		isSameCaller := thread == "" || e.Thread == thread
-		if !key.IsZero() && (isSameCaller || isOtherWork) {
+		asksForLock := !key.IsZero() && (isSameCaller || isOtherWork)
+		if asksForLock || (isSameCaller && f.TakesJob(i)) {
 			return true
 		}
 	}
