@@ -15,7 +15,7 @@ import (
 
 func TestDataCases(t *testing.T) {
 	textcase.Check(t, "testdata/data", textcase.Views{
-		"uses": showUses,
+		"uses": showUses, "lasting": showLastingWrites,
 		"data": showData, "threads": showThreadInterleavings, "duplicate": showDuplicate, "lines": showSourceLines,
 		"work": showWork, "undone": showUndone, "buffered": showBuffered, "unreported": showUnreported,
 		"succeeds": showSucceeds, "handling": showHandling,
@@ -78,6 +78,11 @@ func showUses(f *facts.Facts) (lines []string) {
 			describeUses(f, u), u.Key.Shown, classes[u.Class], f.IsWork(u.Event)))
 	}
 	return append(lines, "unclear: "+cmp.Or(strings.Join(f.Profile.Unclear, ", "), "none"))
+}
+
+func showLastingWrites(f *facts.Facts) []string {
+	lasting := slices.DeleteFunc(slices.Clone(f.Uses()), func(u facts.Use) bool { return u.Commit < 0 })
+	return []string{"lasting: " + describeUses(f, lasting...)}
 }
 
 func showData(f *facts.Facts) (lines []string) {

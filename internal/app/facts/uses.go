@@ -113,7 +113,7 @@ func (f *Facts) usesOfFilesAndCalls() (all []Use) {
 		case e.Kind == trace.File && e.Does(trace.Read|trace.Overwrite) && !f.beginsWrite(i):
 			for _, name := range f.FilesOf(i) {
 				u := Use{Event: i, File: name, Reads: e.Does(trace.Read), Writes: e.Does(trace.Overwrite), Commit: -1}
-				if u.Writes {
+				if u.Writes && !f.isRolledBack(i) {
 					u.Commit = i
 				}
 				all = append(all, u)
@@ -121,4 +121,27 @@ func (f *Facts) usesOfFilesAndCalls() (all []Use) {
 		}
 	}
 	return all
+}
+
+// isRolledBack reports whether a write to an SQLite file gets no commit before its thread begins another transaction.
+// That counts only if the run shows some commit of the file.
+func (f *Facts) isRolledBack(event int) bool {
+	write := &f.Events[event]
+	commits := func(e *trace.Event) bool { return e.Does(trace.Commit) && slices.Equal(e.Objects, write.Objects) }
+	if !write.Does(trace.Embedded) {
+		return false
+	}
+	for i := event + 1; i < len(f.Events); i++ {
+		e := &f.Events[i]
+		if e.Worker != write.Worker || !slices.Equal(e.Objects, write.Objects) {
+			continue
+		}
+		if commits(e) {
+			return false
+		}
+		if e.Does(trace.Read) && e.Thread == write.Thread {
+			break
+		}
+	}
+	return f.Any(commits)
 }
