@@ -45,7 +45,7 @@ type claimLearner struct {
 	polls map[trace.Hash]bool
 }
 
-// learnClaims returns the claims by their pattern. It leaves out the keys that a profile has for locks or for data.
+// learnClaims returns the claims by their pattern. It leaves out the profile's locks, and its declared data.
 func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
 	l := &claimLearner{
 		runs: runs, refused: map[trace.Hash]bool{}, sequels: map[trace.Hash][]trace.Hash{},
@@ -54,14 +54,10 @@ func learnClaims(runs []*trace.Trace, p *Profile) map[string]Claim {
 	for _, t := range runs {
 		l.addRefusals(t)
 	}
+	isDeclared := p.declaredData()
+	isData := func(c *change) bool { return isDeclared(c.object) }
 	for _, t := range runs {
-		known := lockKeys(t, p)
-		if len(p.DataKeys) > 0 {
-			for key, isData := range declaredKeys(t, p.DataKeys) {
-				known[key] = known[key] || isData
-			}
-		}
-		l.addEpisodes(t, changesOf(t, known))
+		l.addEpisodes(t, slices.DeleteFunc(changesOf(t, lockKeys(t, p)), isData))
 	}
 	claims := map[string]Claim{}
 	for pattern, episodes := range l.episodes {
@@ -146,6 +142,7 @@ func (l *claimLearner) mayAcquire(t *trace.Trace, c *change) bool {
 
 func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 	open, latest := map[trace.Location][]*episode{}, map[trace.Location]*episode{}
+	isHandling := duringRequests(t)
 	for _, c := range changes {
 		if !c.isCertain() {
 			l.addRenewal(t, c)
@@ -155,7 +152,9 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 		i := slices.IndexFunc(others, func(x *episode) bool { return x.first.Worker == c.Worker })
 		if i >= 0 {
 			own := others[i]
-			if !l.startsAnew(own, c) && own.add(c) {
+			// A request does not continue what a server has begun by itself, as in a sweep for expired reservations.
+			isOtherActivity := isHandling[c.event] && !isHandling[own.first.event]
+			if !isOtherActivity && !l.startsAnew(own, c) && own.add(c) {
 				continue
 			}
 			others = slices.Delete(others, i, i+1)
@@ -174,6 +173,17 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 		open[c.item], latest[c.item] = append(others, x), x
 		l.episodes[c.item.Key.Pattern] = append(l.episodes[c.item.Key.Pattern], x)
 	}
+}
+
+// duringRequests returns, for each event, whether its worker has a request to answer.
+func duringRequests(t *trace.Trace) []bool {
+	isHandling, open := make([]bool, len(t.Events)), map[int]int{}
+	for i := range t.Events {
+		e := &t.Events[i]
+		open[e.Worker] += count(e.Kind == trace.Received) - count(e.Kind == trace.Response)
+		isHandling[i] = open[e.Worker] > 0
+	}
+	return isHandling
 }
 
 // startsAnew reports whether a change begins a new episode, although its worker already has one for the same row. For

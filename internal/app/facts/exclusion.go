@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -343,10 +344,10 @@ func (l *Learner) UnexplainedLocks() (names []string) {
 	if l.profile.HasLikelyLock() || l.UsesDatabaseLock() {
 		return nil
 	}
-	isData := compilePatterns(l.profile.DataKeys)
+	isData := l.profile.declaredData()
 	for _, x := range l.exclusions {
-		name := cmp.Or(x.first.Table, path.Base(x.first.File))
-		if x.first.Access == nil && x.isLock() && !isData.MatchString(name) {
+		name := cmp.Or(strings.ToLower(x.first.Table), path.Base(x.first.File))
+		if x.first.Access == nil && x.isLock() && !isData(name) {
 			names = append(names, name)
 		}
 	}

@@ -101,6 +101,12 @@ func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
 	return keys
 }
 
+// declaredData returns a test for the names that the user has declared to be data. A trace has tables in upper case.
+func (p *Profile) declaredData() func(name string) bool {
+	declared := compilePatterns(p.DataKeys)
+	return func(name string) bool { return declared.MatchString(name) || declared.MatchString(strings.ToLower(name)) }
+}
+
 func compilePatterns(patterns []string) *regexp.Regexp {
 	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".")
 	var expressions []string
