@@ -3,6 +3,7 @@ package serial
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -53,19 +54,39 @@ func (m *Model) outlastsMarker(r result) bool {
 }
 
 // hasNewExpiry reports whether a program that loops has consulted a marker that has expired in this run, but in no
-// serial run. The run cannot be judged then, because no serial run shows what the program may do without that marker.
+// serial run, or has consulted it after its expiry, as no serial run has. The run cannot be judged then, because no
+// serial run shows what the program may do without that marker.
 func (m *Model) hasNewExpiry(run result) bool {
-	expired := expiredMarkers(run.Facts)
+	if !m.loops {
+		return false
+	}
+	consulted := run.consultedMarkers()
 	for _, r := range m.runs {
-		known := expiredMarkers(r.Facts)
-		maps.DeleteFunc(expired, func(pattern string, _ bool) bool { return known[pattern] })
+		expired, known := expiredMarkers(r.Facts), r.consultedMarkers()
+		maps.DeleteFunc(consulted, func(pattern string, isAfterExpiry bool) bool {
+			return known[pattern] || (expired[pattern] && !isAfterExpiry)
+		})
 	}
-	// A key that nobody asks for, such as a heartbeat, permits nothing.
-	isConsulted := func(u facts.Use) bool {
-		isUsers := u.Class != facts.ClassBroker && !run.IsBrokersOwn(u.Event)
-		return expired[u.Key.Pattern] && isUsers && (u.Exclusive || !u.Verb.Has(trace.Set|trace.Expire))
+	return len(consulted) > 0
+}
+
+// consultedMarkers returns the patterns of the expired markers that the program asks for, and for each whether it
+// does so after an expiry. A key that nobody asks for, such as a heartbeat, permits nothing.
+func (r result) consultedMarkers() map[string]bool {
+	markers, firstExpiry, consulted := expiredMarkers(r.Facts), map[trace.Key]time.Duration{}, map[string]bool{}
+	for _, a := range slices.Backward(r.Accesses) {
+		if a.Verb.Has(trace.Expired) {
+			firstExpiry[a.Key] = a.At
+		}
 	}
-	return m.loops && slices.ContainsFunc(run.UsesOfKeys(), isConsulted)
+	for _, u := range r.UsesOfKeys() {
+		isUsers := u.Class != facts.ClassBroker && !r.IsBrokersOwn(u.Event)
+		if markers[u.Key.Pattern] && isUsers && (u.Exclusive || !u.Verb.Has(trace.Set|trace.Expire)) {
+			expiry, ok := firstExpiry[u.Key]
+			consulted[u.Key.Pattern] = consulted[u.Key.Pattern] || (ok && u.At >= expiry)
+		}
+	}
+	return consulted
 }
 
 // expiredMarkers returns the patterns of the keys that have expired, and that nobody would have released.

@@ -2,6 +2,7 @@ package serial
 
 import (
 	"cmp"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -167,6 +168,8 @@ func (m *Model) effectOf(r reference, it item) (e effect, isWork bool) {
 	case it.Kind == trace.LineItem:
 		e.announces = r.precedesWork(it.Event)
 		return e, r.reportsWork(it.Event)
+	case r.Events[it.Event].Status == http.StatusAccepted: // whoever does the work later may still decline it
+		return e, r.latestHold(it.Event) != nil
 	}
 	return e, true
 }
