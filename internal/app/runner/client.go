@@ -262,5 +262,5 @@ func (c *Client) Stale() {
 func (c *Client) Slow(reason string) {
 	c.run.mu.Lock()
 	defer c.run.mu.Unlock()
-	c.run.Slow = cmp.Or(c.run.Slow, c.run.app.redact(reason))
+	c.run.Slow = cmp.Or(c.run.Slow, c.run.app.redact(c.run.hideDir(reason)))
 }
