@@ -244,7 +244,9 @@ func (f *Facts) ProvesLoss(h *Hold, question int) bool {
 func (f *Facts) denies(h *Hold, a *trace.Access) bool {
 	succeeds := f.Events[a.Event].Got(trace.True | trace.OK)
 	seesTTL := a.Verb.Has(trace.TTL) && a.Exists()
-	seesOwnValue := a.At < h.stands || (a.Verb.Has(trace.Read) && slices.Contains(a.Tokens, h.Token))
+	// The tokens leave out a score, so they may be the holder's own although the reply has another time.
+	seesTime := h.IsPassive && len(a.Fields) == 0 && f.Events[a.Event].GotNumber()
+	seesOwnValue := a.At < h.stands || (a.Verb.Has(trace.Read) && slices.Contains(a.Tokens, h.Token) && !seesTime)
 	if f.Profile.lockWith(a.Key) == h.Key.Pattern {
 		return !succeeds && !seesOwnValue && !slices.ContainsFunc(f.UsesOf(h.Acquire), func(u Use) bool {
 			return u.Location == a.Location && a.Verb.Has(trace.Read) && slices.Equal(u.Tokens, a.Tokens)

@@ -215,6 +215,9 @@ func (e *Event) IsError() bool { return e.Got(Exception|ErrorMessage) && !e.Got(
 // IsRejected reports whether a server has answered a request with an error, other than about a script that it lacks.
 func (e *Event) IsRejected() bool { return (e.Rejection != "" || e.Got(Failed)) && !e.Got(NoScript) }
 
+// GotNumber reports whether the reply is a single number, such as an ID or a time.
+func (e *Event) GotNumber() bool { return e.ReplyShape == HashOf("#") }
+
 // End returns when the event was over, as far as its worker knows.
 func (e *Event) End() time.Duration { return max(e.At, e.Answered) }
 
