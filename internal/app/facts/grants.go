@@ -67,7 +67,8 @@ func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
 	}
 	all := signatures(f.Trace, u)
 	s.isReleased = u.Exists() && (slices.Contains(lock.Releases, all[0]) || slices.Contains(lock.Releases, all[1]))
-	isHolder := func(h *Hold) bool { return h.Worker == f.workerOf(u) && !h.isOverdue(a.At) }
+	// A late holder may acquire the key again, but not by deleting it.
+	isHolder := func(h *Hold) bool { return h.Worker == f.workerOf(u) && (!h.isOverdue(a.At) || !u.Exists()) }
 	keepsTokens := slices.Equal(a.Tokens, u.before.Tokens)
 	return keepsTokens && slices.Contains(lock.Acquires, all[0]) && !slices.ContainsFunc(s.holds, isHolder)
 }
