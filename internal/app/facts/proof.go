@@ -222,9 +222,14 @@ func (f *Facts) sitesAfter(event int, key trace.Key) map[trace.Hash]int {
 	sites := map[trace.Hash]int{}
 	for i := end - 1; i > event; i-- {
 		e := &f.Events[i]
-		if e.Worker == worker && e.Kind != trace.Note && !f.IsOn(i, key) && !e.Got(trace.NoScript) {
-			sites[e.Site] = i
+		if e.Worker != worker || e.Kind == trace.Note || f.IsOn(i, key) || e.Got(trace.NoScript) {
+			continue
 		}
+		// Only the first worker has to send a script in full, after it has tried the digest.
+		if e.Does(trace.Script) && f.PreviousRequest(i).Got(trace.NoScript) {
+			e = f.PreviousRequest(i)
+		}
+		sites[e.Site] = i
 	}
 	return sites
 }
