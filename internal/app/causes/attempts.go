@@ -20,7 +20,8 @@ func askedFor(f *facts.Facts, request int) trace.Key {
 	for _, h := range f.Holds {
 		// All scripts may have one site, and two commands with binary tokens have different shapes.
 		isAlike := e.Site == f.Events[h.Acquire].Site && (!e.Does(trace.Script) || f.SameShape(request, h.Acquire))
-		if isAlike && f.Mentions(request, h.Key) {
+		namesLock := f.Mentions(request, h.Key) || h.Store == facts.DatabaseLock // the site covers the statement
+		if isAlike && namesLock {
 			return h.Key
 		}
 	}

@@ -257,6 +257,7 @@ var table = []Cause{
 			when(broken, stored(failsOpen)),
 			when(broken, unlessRepeatedAfterCrash(stored(writeWithoutLock))), refines(Race, writeWithoutLock),
 			refines(Race, duplicateWithoutLock), refines(Interrupted, unlessRepeatedAfterCrash(duplicateWithoutLock)),
+			refines(Interrupted, unlessRepeatedAfterCrash(writeWithoutLock)),
 		},
 	},
 	{
