@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
@@ -34,6 +35,8 @@ type exclusion struct {
 	isShared bool
 	// leavesRecord is true if the tokens in the key do not show a release.
 	leavesRecord bool
+	// held is the time between a worker's first two changes, if it has looked at the object before them, or else 0.
+	held time.Duration
 	// requests has the requests that use the object, and whether they change it.
 	requests map[*trace.Event]bool
 }
@@ -122,6 +125,9 @@ func (x *exclusion) add(c *contest) {
 		refuses := c.refusesAfter(i)
 		isRenewal := goesOn && !c.acquires(change) && c.form(change) == c.form(c.changes[i+1])
 		x.refuses, x.renews = x.refuses || refuses, x.renews || (refuses && isRenewal)
+		if i == 0 && goesOn && c.beginsWithLook {
+			x.held = cmp.Or(x.held, c.Events[c.changes[1].Event].At-c.Events[change.Event].At)
+		}
 		if c.acquires(change) {
 			addStep(&x.acquires, c.form(change))
 			x.isShared = x.isShared || (own > 0 && c.joins(c.changes[i+1], change))
@@ -146,12 +152,14 @@ type contest struct {
 	// changes are the uses that change the object, and refusals the attempts that do not lead to the work.
 	changes, refusals []Use
 	// acquiring has the form of each worker's first change.
-	acquiring map[trace.Hash]bool
+	acquiring      map[trace.Hash]bool
+	beginsWithLook bool
 }
 
 // newContest needs the releases that earlier runs have shown, because a worker may begin with one by mistake.
 func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest {
 	c := &contest{Trace: t, acquiring: map[trace.Hash]bool{}}
+	c.beginsWithLook = uses[0].Reads
 	useAt := map[int]Use{}
 	for _, u := range uses {
 		useAt[u.Event] = u
@@ -336,6 +344,21 @@ func (x *exclusion) accompanies(lock *exclusion) bool {
 		}
 	}
 	return x.first.order(lock.first) == 0
+}
+
+// UncontestedHold returns the length of the shortest possible hold of a key that has yet to refuse anybody. It is 0 if
+// there is none, or if a lease is proven to guard the work.
+func (l *Learner) UncontestedHold() (shortest time.Duration) {
+	isMainLock := func(lock Lock) bool { return lock.IsLease() && lock.Proven && l.profile.mayGuardWork(lock) }
+	if l.profile.anyLock(isMainLock) {
+		return 0
+	}
+	for _, x := range l.exclusions {
+		if x.first.Access != nil && x.held > 0 && !x.refuses {
+			shortest = min(x.held, cmp.Or(shortest, x.held))
+		}
+	}
+	return shortest
 }
 
 // UnexplainedLocks names the tables and files that keep rivals out, if the program has no recognized lock.

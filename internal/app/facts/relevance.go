@@ -130,6 +130,14 @@ func (p *Profile) GuardsChecked() bool {
 	return p.anyLock(func(l Lock) bool { return l.relevance() == guardsChecked })
 }
 
+// LacksLock reports whether the lock that guards the work, if there is one, is not among those that are recognized.
+func (p *Profile) LacksLock() bool { return !p.anyLock(p.mayGuardWork) }
+
+// mayGuardWork reports whether a lock comes close to the invariant. Without an invariant, any lock may be the one.
+func (p *Profile) mayGuardWork(l Lock) bool {
+	return len(p.Checked) == 0 || l.relevance() >= precedesChecked
+}
+
 // HasGuardingLease reports whether a lock that its holders release guards the data of the invariant.
 func (p *Profile) HasGuardingLease() bool {
 	return p.anyLock(func(l Lock) bool { return l.IsLease() && l.relevance() == guardsChecked })

@@ -80,7 +80,8 @@ type calibration struct {
 func (c *calibration) steps() (table []row) {
 	steps := []phaseFunc{
 		c.reportIdlePrograms, c.runFirst, c.runAlone, c.learnRhythm, c.stopAtObstacle, c.excludeUncheckedLeases,
-		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.measureLeases, c.meetAtClaims,
+		c.chooseShortcuts, c.runOtherCommands, c.runTogether, c.meetDuringHold, c.measureLeases, c.meetAtClaims,
+		c.meetAfterLease,
 		c.excludeUncheckedLeases, // a claim may show only when workers have competed for it
 		c.requireReset, c.measureDemands, c.requireStubs, c.requireWorkingProgram, c.learnSerialRuns,
 		c.weighWork, c.weighRefusals, c.judgeCalmRuns,
@@ -253,16 +254,36 @@ func (c *calibration) runTogether() (result, error) {
 		plans, c.otherMeetings = quickMeetings(plans)
 	}
 	for _, p := range filter(plans, c.needsMeeting) {
-		o, err := c.learn(Job{Plan: p})
-		if err != nil {
+		if err := c.meet(p); err != nil || c.endsSearch(c.together[len(c.together)-1]) {
 			return result{}, err
-		}
-		c.together = append(c.together, o)
-		if c.endsSearch(o) {
-			break
 		}
 	}
 	return result{}, nil
+}
+
+// meet adds a calm run with several workers.
+func (c *calibration) meet(p plan.Plan) error {
+	o, err := c.learn(Job{Plan: p})
+	if err == nil {
+		c.together = append(c.together, o)
+	}
+	return err
+}
+
+// choosesArrivals reports whether a plan decides when a rival asks for a lock.
+func (c *calibration) choosesArrivals() bool {
+	return c.Workers > 1 && !c.planner.workload().passesWorkOn
+}
+
+// meetDuringHold lets a rival come during a hold that is too brief for the usual meetings. Workers that start together
+// all find such a lock free, so nothing has shown yet that it keeps anybody out.
+func (c *calibration) meetDuringHold() (result, error) {
+	arrival := (c.learner.UncontestedHold() * 2 / 3).Round(time.Microsecond)
+	comesInTime := func(o *outcome) bool { return o.plan.Starts[1] > 0 && o.plan.Starts[1] <= arrival }
+	if arrival == 0 || c.suspicious || !c.choosesArrivals() || slices.ContainsFunc(c.together, comesInTime) {
+		return result{}, nil
+	}
+	return result{}, c.meet(c.planner.withStop(plan.Plan{Starts: plan.Staggered(c.Workers, arrival, arrivalGap)}))
 }
 
 // needsMeeting reports whether a calm plan is to be run. A search tries the variants of a meeting for the bugs that
@@ -293,11 +314,9 @@ func (c *calibration) meetAtClaims() (result, error) {
 		if slices.ContainsFunc(c.together, func(o *outcome) bool { return slices.Equal(o.plan.Starts, p.Starts) }) {
 			continue
 		}
-		o, err := c.learn(Job{Plan: p})
-		if err != nil {
+		if err := c.meet(p); err != nil {
 			return result{}, err
 		}
-		c.together = append(c.together, o)
 	}
 	c.profile.Work = c.examine(c.alone).TotalWork()
 	return result{}, nil

@@ -196,10 +196,14 @@ func advanceNearWork(points []point) {
 	copy(points, ordered)
 }
 
-// mayTouchLock reports whether the request touches a lock. If no lock is recognized, any write may do so.
+// mayTouchLock reports whether the request touches a lock. If the lock that guards the work is not recognized, any
+// write may do so.
 func (p point) mayTouchLock() bool {
-	return p.TouchesLock(p.event) || (len(p.Profile.Locks) == 0 && p.request().Works())
+	return p.TouchesLock(p.event) || (p.Profile.LacksLock() && p.request().Works())
 }
+
+// takesLock reports whether the request acquires a stored lock, or asks for a lock of a database.
+func (p point) takesLock() bool { return p.acquires() || p.request().Does(trace.Lock) }
 
 // hold returns the hold whose lease a pause at the point would end first, or nil. The short TTL of an
 // unrelated key, such as a throttle, must not set the length of the pauses.

@@ -2,6 +2,7 @@ package search
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -11,7 +12,7 @@ import (
 
 // measureLeases finds the length of each lease that the requests do not show.
 func (c *calibration) measureLeases() (result, error) {
-	if c.Workers == 1 || c.planner.workload().passesWorkOn { // see [calibration.measureRedelivery]
+	if !c.choosesArrivals() { // see [calibration.measureRedelivery]
 		return result{}, nil
 	}
 	run := c.planner.firstPoint(c.alone)
@@ -59,4 +60,24 @@ func (c *calibration) measureLease(p point, h *facts.Hold) error {
 		c.learner.SetLease(h.Key.Pattern, refused)
 	}
 	return nil
+}
+
+// meetAfterLease lets rivals come late in the work of a holder that outlasts a stored time, if no rival has got in
+// right after that time. It may be rounded, or be measured, and so end a little before the real lease.
+func (c *calibration) meetAfterLease() (result, error) {
+	h := c.examine(c.alone).FindHold(func(h *facts.Hold) bool {
+		end, _ := h.RanOutAt()
+		return h.Ending == facts.Released && end < h.To
+	})
+	isLost := func(other *facts.Hold) bool {
+		return other.Key.Pattern == h.Key.Pattern && other.Ending == facts.Expired
+	}
+	letsRivalIn := func(o *outcome) bool { return c.examine(o).AnyHold(isLost) }
+	if h == nil || !c.choosesArrivals() || slices.ContainsFunc(c.together, letsRivalIn) {
+		return result{}, nil
+	}
+	end, _ := h.RanOutAt()
+	overrun := h.To - end
+	starts := plan.Staggered(c.Workers, end-h.From+overrun/2, overrun*2/5)
+	return result{}, c.meet(c.planner.withStop(plan.Plan{Starts: starts}))
 }
