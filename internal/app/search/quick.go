@@ -54,7 +54,7 @@ var quickRounds = []quickRound{
 	{round{plan.LoseRequest, long}, point.tendsLock},
 	{round{plan.LoseRequest, short}, point.writesData},
 	{round{plan.LoseRequest, short}, point.precedesRelease},
-	{round{plan.LoseRequest, short}, point.acquires}, // the lock may fail open
+	{round{plan.LoseRequest, short}, point.takesLock}, // the lock may fail open
 	{round{plan.LoseRequest, long}, point.renews},
 	{round{plan.LoseRequest, short}, point.renewsAmongRivals},
 	{round{plan.Partition, long}, point.renews},
