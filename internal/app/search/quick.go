@@ -116,7 +116,8 @@ func (p point) readsForWrite() bool {
 	}
 	for i := p.event + 1; i < len(p.Events) && p.Events[i].At <= p.hold().To; i++ {
 		next := p.at(i)
-		if next.request().Worker == p.request().Worker && next.isTarget() && p.UsesData(i) && !p.IsBrokersOwn(i) {
+		isWork := next.request().Worker == p.request().Worker && next.isTarget() && p.UsesData(i) && !p.IsBrokersOwn(i)
+		if isWork && next.class() != p.class() { // only the first of several such reads is a point
 			return next.writesData()
 		}
 	}
