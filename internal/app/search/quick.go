@@ -54,7 +54,7 @@ var quickRounds = []quickRound{
 	{round{plan.LoseRequest, long}, point.tendsLock},
 	{round{plan.LoseRequest, short}, point.writesData},
 	{round{plan.LoseRequest, short}, point.precedesRelease},
-	{round{plan.LoseRequest, short}, point.acquires}, // the lock may fail open
+	{round{plan.LoseRequest, short}, point.takesLock}, // the lock may fail open
 	{round{plan.LoseRequest, long}, point.renews},
 	{round{plan.LoseRequest, short}, point.renewsAmongRivals},
 	{round{plan.Partition, long}, point.renews},
@@ -116,7 +116,8 @@ func (p point) readsForWrite() bool {
 	}
 	for i := p.event + 1; i < len(p.Events) && p.Events[i].At <= p.hold().To; i++ {
 		next := p.at(i)
-		if next.request().Worker == p.request().Worker && next.isTarget() && p.UsesData(i) && !p.IsBrokersOwn(i) {
+		isWork := next.request().Worker == p.request().Worker && next.isTarget() && p.UsesData(i) && !p.IsBrokersOwn(i)
+		if isWork && next.class() != p.class() { // only the first of several such reads is a point
 			return next.writesData()
 		}
 	}
