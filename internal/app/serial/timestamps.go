@@ -54,23 +54,31 @@ func (r result) takeTurnsInOneSecond(events []int) bool {
 	return r.Events[events[len(events)-1]].At-r.Events[events[0]].At < time.Second
 }
 
-// hasTimestamps reports whether a serial run has the items of a shape at odd seconds, and at intervals that are no
-// whole seconds. A scheduler that follows the clock seldom has both.
+// hasTimestamps reports whether a serial run has the items of a shape at odd seconds, and at times that do not follow
+// the clock. A scheduler seldom has both.
 func (m *Model) hasTimestamps(shape string) bool {
-	const jitter = 20 * time.Millisecond
 	isOddSecond := func(v value) bool { return oddSecond.MatchString(v.text) }
 	hasOddSecond := func(it item) bool { return slices.ContainsFunc(it.values, isOddSecond) }
 	return slices.ContainsFunc(m.runs, func(r reference) bool {
-		if !slices.ContainsFunc(r.items[shape], hasOddSecond) {
-			return false
-		}
-		events := r.sourcesOf(r.items[shape])
-		for i := 1; i < len(events); i++ {
-			interval := r.Events[events[i]].At - r.Events[events[i-1]].At
-			if (interval - interval.Round(time.Second)).Abs() > jitter {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(r.items[shape], hasOddSecond) && r.ignoresClock(r.sourcesOf(r.items[shape]))
 	})
+}
+
+// ignoresClock reports whether an interval between some events is far from whole seconds, or several in a row are all
+// a little longer. That is the drift of a loop that sleeps for a fixed time.
+func (r result) ignoresClock(events []int) bool {
+	const jitter, minDrifts = 20 * time.Millisecond, 3
+	drifts := 0
+	for i := 1; i < len(events); i++ {
+		interval := r.Events[events[i]].At - r.Events[events[i-1]].At
+		excess := interval - interval.Round(time.Second)
+		drifts++
+		if excess <= time.Millisecond {
+			drifts = 0
+		}
+		if excess.Abs() > jitter || drifts == minDrifts {
+			return true
+		}
+	}
+	return false
 }
