@@ -107,6 +107,8 @@ type class struct {
 	action  facts.Action
 	// checksRelease separates the check before a release from an equal check before the work.
 	checksRelease bool
+	// readsForHold separates the read on which a hold rests from earlier reads by the same function.
+	readsForHold bool
 	// victim is the worker whose lock the request removes.
 	victim int
 }
@@ -114,7 +116,7 @@ type class struct {
 func (p point) class() class {
 	e := p.request()
 	action, h := p.ActionAt(p.event)
-	c := class{line: e.Line, site: e.Site, refused: p.IsRefused(p.event), action: action}
+	c := class{line: e.Line, site: e.Site, refused: p.IsRefused(p.event), action: action, readsForHold: p.readsForHold()}
 	if p.TouchesLock(p.event) {
 		c.shape, c.checksRelease = e.Shape, p.checksRelease()
 	}
@@ -367,12 +369,15 @@ func (p point) racesOutsideLock() bool {
 
 // readsForHold reports whether the request reads data without a lock, and its worker next writes that data under one.
 func (p point) readsForHold() bool {
-	isOwn := func(u facts.Use) bool { return u.Event >= p.event && p.Events[u.Event].Worker == p.request().Worker }
-	return p.isUnlocked() && slices.ContainsFunc(p.Data(), func(uses facts.Data) bool {
-		own := filter(uses, isOwn)
-		isRead := len(own) > 1 && own[0].Event == p.event && own[0].Reads
-		return isRead && own[1].Overwrites() && p.IsLocked(own[1].Event)
-	})
+	if !p.UsesData(p.event) || p.request().Works() || !p.isUnlocked() {
+		return false
+	}
+	for i := p.event + 1; i < min(len(p.Events), p.event+trace.MaxLookback); i++ {
+		if p.Events[i].Worker == p.request().Worker && p.ShareObject(p.event, i) {
+			return p.WritesData(i) && p.IsLocked(i)
+		}
+	}
+	return false
 }
 
 // precedesUnlockedWrite reports whether the worker's next use of the invariant's data is a write without a lease.

@@ -85,8 +85,12 @@ func (n *planner) delay(p point, l length) time.Duration {
 	if len(n.profile.Locks) == 0 {
 		slack, beyond = n.delaysWithoutLock()
 	} else if l == short && p.racesOutsideLock() {
-		slack = max(slack, p.rivalsTurn())
-		longest = max(longest, min(p.rivalsTurn(), n.workload().longestPause))
+		turn := p.rivalsTurn()
+		if w := n.workload(); w.passesWorkOn && p.readsForHold() { // the rival's work waits in queues, too
+			turn = max(turn, w.workTime)
+		}
+		slack = max(slack, turn)
+		longest = max(longest, min(turn, n.workload().longestPause))
 	}
 	if p.holdsBackChange() && !p.holdsLease() { // a program that polls must see the rival's commit first
 		slack = max(slack, min(n.period*11/10+time.Second/2, n.workload().longestPause/2))
