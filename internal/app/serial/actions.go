@@ -56,8 +56,10 @@ func (r result) activityOf(worker int) activity {
 		}
 	}
 	for i := range r.Events {
-		switch e := &r.Events[i]; {
-		case e.NoEffect, e.Got(trace.False | trace.Unchanged):
+		e := &r.Events[i]
+		maySetMarkerAgain := e.Write && r.TouchesLock(i) && !r.UsesData(i)
+		switch {
+		case e.NoEffect, e.Got(trace.False | trace.Unchanged), maySetMarkerAgain:
 			add(i, action{kind: declined, site: siteOf(e)})
 		case e.Kind.IsCall() && e.Write:
 			add(i, action{kind: changed, site: e.Site})
