@@ -203,7 +203,6 @@ func (t sharedPhases) table() []row {
 		{name: "early resumes", phase: t.resumes, skip: isFull || hasNoRhythm, quota: uncounted},
 		{name: "sweeps", phase: t.sweeps, skip: isFull},
 		{name: "probes", phase: t.probes, skip: isFull, isEarly: true},
-		{name: "orders", phase: calmOrders{t.orders().shortened(maxQuickOrders)}, skip: isFull},
 		{name: "orders of two holders", phase: t.fencing, skip: isFull || !p.Fenced, quota: uncounted},
 		{name: "cold start", phase: startup{p, d, d.found, true}, roles: servers, skip: isFull},
 		{name: "restarts", phase: p.crashAfterWork(single), skip: noRestart, isEarly: true, quota: uncounted},

@@ -16,7 +16,6 @@ const (
 	maxQuickRetimings    = 4
 	maxQuickSequels      = 4
 	maxQuickProbes       = 6
-	maxQuickOrders       = 6
 	// Requests that cannot affect the invariant get faults only up to this total.
 	maxQuickFaultsWithUnrelated = 30
 	// After maxUnsampledRuns, each further phase takes one step, with at most quickSampleSize plans.

@@ -165,8 +165,8 @@ var wording = map[judge.Reason]string{
 	OnceUnmatched: "no worker ever printed text that matches --once. Check the regular expression; %s",
 	BlindOnce: "--once cannot see a duplicate, because the same work is printed differently each time: %s. " +
 		"To fix that, " + matchAdvice,
-	LockKeyUnmatched: "no worker set a key that matches --lock-key. The pattern must match the whole key, " +
-		"with any prefix that a library adds, as in '*lock:*'",
+	LockKeyUnmatched: "no worker set a key that matches --lock-key and no --data-key. The pattern must match the " +
+		"whole key, with any prefix that a library adds, as in '*lock:*'",
 	NoLock: noLock + ". Check that the program %shas work to do; a scheduler may need a longer --for",
 	NoLockInHandler: "no request made the server take a lock. Check that the program %sgets the request to its " +
 		"handler; %s",
@@ -283,7 +283,7 @@ var wording = map[judge.Reason]string{
 	LeaseRowExpiry: "a holder that outlasts a lease in a row of a table: " +
 		"the length of such a lease is not known, so the pauses may be shorter",
 	OtherPlans:  "any other fault or order: --plan runs only this one. Leave it out for a search",
-	QuickSearch: "what a search without --quick adds: all faults and failovers, and more orders",
+	QuickSearch: "what a search without --quick adds: all faults and failovers, and the orders of requests",
 	StalePlan:   "the saved plan %s: it no longer fits the program, so it can be deleted",
 	TakeoversCutShort: "the takeover after a fault in %s: the lease had not ended, " +
 		"and a longer run is too large or fails without a fault. " + extensionAdvice,
