@@ -31,6 +31,9 @@ func (u Use) MayWrite() bool { return !u.Reads && !u.Futile }
 // Overwrites reports whether a use is a write that may replace something, which a conditional write cannot.
 func (u Use) Overwrites() bool { return u.Writes && (u.Access == nil || !u.IsConditional()) }
 
+// FollowsExpiry reports whether a use is the first of its key since that has expired.
+func (u Use) FollowsExpiry() bool { return u.before.Verb.Has(trace.Expired) }
+
 // changesKey reports whether a key is seen to differ after a use.
 func (u Use) changesKey() bool {
 	return u.Changed || u.before.Exists() != u.Exists() || !slices.Equal(u.before.Tokens, u.Tokens)

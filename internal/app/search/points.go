@@ -116,7 +116,8 @@ type class struct {
 func (p point) class() class {
 	e := p.request()
 	action, h := p.ActionAt(p.event)
-	c := class{line: e.Line, site: e.Site, refused: p.IsRefused(p.event), action: action, readsForHold: p.readsForHold()}
+	c := class{line: e.Line, site: e.Site, refused: p.IsRefused(p.event), action: action}
+	c.readsForHold = p.readsForHold()
 	if p.TouchesLock(p.event) {
 		c.shape, c.checksRelease = e.Shape, p.checksRelease()
 	}

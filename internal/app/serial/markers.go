@@ -2,8 +2,6 @@ package serial
 
 import (
 	"maps"
-	"slices"
-	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -73,17 +71,11 @@ func (m *Model) hasNewExpiry(run result) bool {
 // consultedMarkers returns the patterns of the expired markers that the program asks for, and for each whether it
 // does so after an expiry. A key that nobody asks for, such as a heartbeat, permits nothing.
 func (r result) consultedMarkers() map[string]bool {
-	markers, firstExpiry, consulted := expiredMarkers(r.Facts), map[trace.Key]time.Duration{}, map[string]bool{}
-	for _, a := range slices.Backward(r.Accesses) {
-		if a.Verb.Has(trace.Expired) {
-			firstExpiry[a.Key] = a.At
-		}
-	}
+	markers, consulted := expiredMarkers(r.Facts), map[string]bool{}
 	for _, u := range r.UsesOfKeys() {
 		isUsers := u.Class != facts.ClassBroker && !r.IsBrokersOwn(u.Event)
 		if markers[u.Key.Pattern] && isUsers && (u.Exclusive || !u.Verb.Has(trace.Set|trace.Expire)) {
-			expiry, ok := firstExpiry[u.Key]
-			consulted[u.Key.Pattern] = consulted[u.Key.Pattern] || (ok && u.At >= expiry)
+			consulted[u.Key.Pattern] = consulted[u.Key.Pattern] || u.FollowsExpiry()
 		}
 	}
 	return consulted
