@@ -54,8 +54,8 @@ func leaksInRequest(f *facts.Facts) *Evidence {
 func describeFinish(f *facts.Facts, leak *facts.Leak) string {
 	how := "went on"
 	switch {
-	case leak.Sign < 0:
-		how = "ended"
+	case leak.Sign < 0: // a schedule has no step for an exit, so its time would name nothing
+		return "ended"
 	case f.Events[leak.Sign].Kind == trace.Response:
 		how = "responded"
 	}
