@@ -104,7 +104,9 @@ func declaredKeys(t *trace.Trace, patterns []string) map[trace.Location]bool {
 // declaredData returns a test for the names that the user has declared to be data. A trace has tables in upper case.
 func (p *Profile) declaredData() func(name string) bool {
 	declared := compilePatterns(p.DataKeys)
-	return func(name string) bool { return declared.MatchString(name) || declared.MatchString(strings.ToLower(name)) }
+	return func(name string) bool {
+		return declared.MatchString(name) || declared.MatchString(strings.ToLower(name))
+	}
 }
 
 func compilePatterns(patterns []string) *regexp.Regexp {
