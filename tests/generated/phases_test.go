@@ -21,7 +21,8 @@ func TestPhases(test *testing.T) {
 		}
 		if !seen[s] {
 			seen[s] = true
-			count.Add(test, s.String(), func() bool { return verdictOf(t.test(s, mode{quick: true, first: true})).Fails() })
+			fails := func() bool { return verdictOf(t.test(s, mode{quick: true, first: true})).Fails() }
+			count.Add(test, s.String(), fails)
 		}
 	}
 	if len(seen) == 0 {
