@@ -9,7 +9,7 @@
 //
 // First write its decoder and its framer in a new file. Both get bytes in arbitrary pieces. The decoder passes all data
 // through a [Phrase], so that reports can hide its secrets. The framer reports in its [Status] whether the server still
-// owes a reply, because virtual time stands still until it owes none.
+// owes a reply, because virtual time does not advance until it owes none.
 //
 // Then add its entry to the table in protocol.go:
 //
