@@ -47,29 +47,25 @@ func (e *claimEvidence) any(match func(*episode) bool) bool {
 	return slices.ContainsFunc(e.episodes, match)
 }
 
-func addStep(steps *[]trace.Hash, step trace.Hash) {
-	if step != 0 && !slices.Contains(*steps, step) {
-		*steps = append(*steps, step)
-	}
-}
-
 // addSteps finds the requests that belong to the claim. A release ends an episode, and is never followed by another
 // update. Only a batch that one statement has claimed, in rows that are not reported, has several releases.
 func (e *claimEvidence) addSteps() {
 	var interim []trace.Hash
 	for _, x := range e.episodes {
-		addStep(&e.Acquires, stepOf(x.first.Event))
-		addStep(&e.Queries, e.decidingQuery(x.run, x.first))
+		e.Acquires = lists.AppendNew(e.Acquires, stepOf(x.first.Event))
+		if query := e.decidingQuery(x.run, x.first); query != 0 {
+			e.Queries = lists.AppendNew(e.Queries, query)
+		}
 		e.addColumn(x)
 		for i, c := range x.updates {
 			step := stepOf(c.Event)
-			addStep(&e.Updates, step)
+			e.Updates = lists.AppendNew(e.Updates, step)
 			isLast, mayBeBatch := i == len(x.updates)-1, c.isVague && x.first.Does(trace.Lock)
 			switch {
 			case c == x.end, isLast && !c.onlyRenews(x.first):
-				addStep(&e.Releases, step)
+				e.Releases = lists.AppendNew(e.Releases, step)
 			case !isLast && !mayBeBatch:
-				addStep(&interim, step)
+				interim = append(interim, step)
 			}
 		}
 	}

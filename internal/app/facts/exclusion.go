@@ -122,7 +122,7 @@ func (x *exclusion) add(c *contest) {
 			x.held = cmp.Or(x.held, c.Events[c.changes[1].Event].At-c.Events[change.Event].At)
 		}
 		if c.acquires(change) {
-			addStep(&x.acquires, c.form(change))
+			x.acquires = union(x.acquires, c.form(change))
 			x.isShared = x.isShared || (own > 0 && c.joins(c.changes[i+1], change))
 		}
 		isHeld := c.acquires(change) || goesOn || refuses
@@ -187,6 +187,7 @@ func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest
 			c.refusals = append(c.refusals, u)
 		}
 	}
+	slices.SortStableFunc(c.refusals, Use.order)
 	return c
 }
 
@@ -251,17 +252,20 @@ func (c *contest) goesOnTo(steps map[trace.Hash]bool, attempt int) bool {
 
 // refusesAfter reports whether a rival is refused after a change, and before the next one.
 func (c *contest) refusesAfter(from int) bool {
-	change := c.changes[from]
-	return slices.ContainsFunc(c.refusals, func(u Use) bool {
-		isBetween := u.order(change) > 0 && c.worker(u) != c.worker(change)
-		if isBetween && from+1 < len(c.changes) {
-			// A rival that finds the object free may yet lose the race for it.
-			next := c.changes[from+1]
-			isClose := c.Events[next.Event].At-c.Events[u.Event].At <= trace.NoticeableDelay
-			isBetween = u.order(next) < 0 && !(isClose && c.acquires(next))
+	change, later := c.changes[from], c.changes[from+1:]
+	first, _ := slices.BinarySearchFunc(c.refusals, change, Use.order)
+	for _, u := range c.refusals[first:] {
+		if len(later) > 0 && u.order(later[0]) >= 0 {
+			break
 		}
-		return isBetween && !c.interrupts(change, u)
-	})
+		// A rival that finds the object free may yet lose the race for it.
+		isClose := len(later) > 0 && c.Events[later[0].Event].At-c.Events[u.Event].At <= trace.NoticeableDelay
+		losesRace := isClose && c.acquires(later[0])
+		if c.worker(u) != c.worker(change) && !losesRace && !c.interrupts(change, u) {
+			return true
+		}
+	}
+	return false
 }
 
 // interrupts reports whether a holder's later change comes in the middle of a rival's attempt. An optimistic attempt,
@@ -320,7 +324,7 @@ func observedLocks(all map[string]*exclusion) map[string]Observed {
 		}
 		var lock Observed
 		if !x.isShared {
-			lock.Acquires = slices.Sorted(slices.Values(x.acquires))
+			lock.Acquires = x.acquires
 			if x.leavesRecord {
 				lock.Releases = x.releases()
 			}

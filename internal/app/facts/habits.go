@@ -64,7 +64,11 @@ func isLone(t *trace.Trace) bool {
 
 // learnReleases adds the holds that the workers of a lone run have released.
 func (f *Facts) learnReleases() {
-	released := lists.Filter(f.Holds, func(h *Hold) bool { return h.Ending == Released && Succeeds(f.Trace, h.Worker) })
+	succeeds := map[int]bool{}
+	for worker := 1; worker <= f.Workers; worker++ {
+		succeeds[worker] = Succeeds(f.Trace, worker)
+	}
+	released := lists.Filter(f.Holds, func(h *Hold) bool { return h.Ending == Released && succeeds[h.Worker] })
 	for pattern, holds := range lists.GroupBy(released, func(h *Hold) string { return h.Key.Pattern }) {
 		habit, isKnown := f.Profile.Habits.Locks[pattern]
 		if !isKnown {
@@ -73,43 +77,46 @@ func (f *Facts) learnReleases() {
 				Inside: map[trace.Hash]bool{}, Outside: map[trace.Hash]bool{}, OnLock: map[trace.Hash]bool{},
 			}
 		}
-		if slices.ContainsFunc(holds, f.spansRequests) {
-			habit.Keeps = true
+		for _, h := range holds {
+			habit.Keeps = habit.Keeps || f.spansRequests(h)
+			f.addStepsOf(h, habit)
 		}
-		for i := range f.Events {
-			f.addStep(habit, holds, i)
+		isSameLock := func(h *Hold) bool { return h.Key.Pattern == pattern }
+		for i, e := range f.All() {
+			if f.concernsData(i) && !slices.ContainsFunc(f.HeldAt(i), isSameLock) {
+				habit.Outside[stepOf(e)] = true
+			}
 		}
 		f.Profile.Habits.Locks[pattern] = habit
 	}
 }
 
+// addStepsOf adds the events of a released hold to the habit of its lock.
+func (f *Facts) addStepsOf(h *Hold, habit Habit) {
+	for i, e := range f.During(h) {
+		if e.Write && f.LockAt(i).Pattern == h.Key.Pattern {
+			habit.OnLock[e.Shape] = true
+		}
+		if e.Kind == trace.Output {
+			habit.Lines[e.Site] = true
+		}
+		if f.leavesMark(i) {
+			habit.Work[stepOf(e)] = true
+		}
+		if f.concernsData(i) {
+			habit.Inside[stepOf(e)] = true
+		}
+	}
+}
+
+// concernsData reports whether an event is a request for data, or an effect.
+func (f *Facts) concernsData(event int) bool {
+	return (f.Events[event].IsRequest() && f.UsesData(event)) || f.leavesMark(event)
+}
+
 // spansRequests reports whether a hold lasts into a further request, which another client may never send.
 func (f *Facts) spansRequests(h *Hold) bool {
 	return f.After(h.Acquire).UpTo(h.End).Any(trace.OfKind(trace.Received))
-}
-
-// addStep adds an event to the habit of a lock, given the lock's released holds.
-func (f *Facts) addStep(habit Habit, released []*Hold, event int) {
-	e, pattern := &f.Events[event], released[0].Key.Pattern
-	isInside := slices.ContainsFunc(released, func(h *Hold) bool { return f.IsDuring(h, event) })
-	isSameLock := func(h *Hold) bool { return h.Key.Pattern == pattern }
-	if isInside && e.Write && f.LockAt(event).Pattern == pattern {
-		habit.OnLock[e.Shape] = true
-	}
-	if isInside && e.Kind == trace.Output {
-		habit.Lines[e.Site] = true
-	}
-	if isInside && f.leavesMark(event) {
-		habit.Work[stepOf(e)] = true
-	}
-	isAboutData := e.IsRequest() && f.UsesData(event)
-	switch {
-	case !isAboutData && !f.leavesMark(event):
-	case isInside:
-		habit.Inside[stepOf(e)] = true
-	case !slices.ContainsFunc(f.HeldAt(event), isSameLock):
-		habit.Outside[stepOf(e)] = true
-	}
 }
 
 // leavesMark reports whether an event is an effect that a marker could stand for: a change of data, a call, or a line

@@ -187,20 +187,10 @@ func (f *Facts) isOvercome(x Failure) bool {
 // unmetRequest returns the first request of a worker between two events that has found a lock taken, if the worker has
 // not acquired that lock by the second event. Otherwise it returns -1.
 func (f *Facts) unmetRequest(worker, first, last int) int {
-	isMet := map[trace.Key]bool{}
-	unmet := -1
-	for i := last; i >= first; i-- {
-		if f.Events[i].Worker != worker {
-			continue
-		}
-		switch action, h := f.ActionAt(i); {
-		case action == Acquires:
-			isMet[h.Key] = true
-		case f.IsRefused(i) && !isMet[f.LockAt(i)]:
-			unmet = i
-		}
-	}
-	return unmet
+	return f.Since(first).UpTo(last + 1).FindIndex(func(i int) bool {
+		meets := func(h *Hold) bool { return i <= h.Acquire && h.Acquire <= last && h.Key == f.LockAt(i) }
+		return f.Events[i].Worker == worker && f.IsRefused(i) && f.LastHoldOf(worker, meets) == nil
+	})
 }
 
 // Standoff returns, if all workers of a run without faults have given up on a lock and its work is left undone, the

@@ -82,7 +82,7 @@ func (p *Proof) learnFromRivals(f *Facts, h *Hold) {
 	compared := map[int]bool{}
 	for _, i := range f.Refused {
 		rival := &f.Events[i]
-		isDuringHold := f.IsOn(i, h.Key) && f.mayArriveAfterAcquire(i, h) && rival.At <= h.To
+		isDuringHold := rival.At <= h.To && f.mayArriveAfterAcquire(i, h) && f.IsOn(i, h.Key)
 		if !isDuringHold || compared[rival.Worker] || !f.isAttempt(i, h) {
 			continue
 		}

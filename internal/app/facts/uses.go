@@ -88,6 +88,7 @@ func usesOfKeys(t *trace.Trace) (all []Use) {
 	}
 	missing := &trace.Access{PTTL: trace.Missing}
 	latest, changes := map[trace.Location]*trace.Access{}, map[call]bool{}
+	all = make([]Use, 0, len(t.Accesses))
 	for i := range t.Accesses {
 		a := &t.Accesses[i]
 		u := Use{Event: a.Event, Access: a, before: cmp.Or(latest[a.Location], missing), Commit: a.Event}
