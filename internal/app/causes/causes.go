@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/lists"
 )
 
 // ID names a cause. Some IDs are also the kinds of findings in reports and baselines.
@@ -237,9 +238,9 @@ func (c citation) String() string {
 
 func place(f *facts.Facts, event int) citation { return citation{event, f.Events[event].Line} }
 
-// with adds events that a schedule must show.
+// with adds events that a schedule must show. It ignores -1, which stands for no event.
 func (e *Evidence) with(related ...int) *Evidence {
-	e.Related = append(e.Related, related...)
+	e.Related = append(e.Related, lists.Filter(related, func(event int) bool { return event >= 0 })...)
 	return e
 }
 

@@ -38,9 +38,7 @@ func leaksLock(f *facts.Facts) *Evidence {
 	if leak.Refusal >= 0 {
 		evidence.Summary += fmt.Sprintf(" The lock then refused w%d.", f.Events[leak.Refusal].Worker)
 	}
-	isMissing := func(event int) bool { return event < 0 }
-	evidence.Related = slices.DeleteFunc([]int{leak.VainRelease, leak.Exception, leak.Refusal}, isMissing)
-	return evidence
+	return evidence.with(leak.VainRelease, leak.Exception, leak.Refusal)
 }
 
 // leaksInRequest applies if a leak's request has had its response. Its replica may then look as if it still waited.

@@ -38,7 +38,7 @@ func staysUnfinished(f *facts.Facts) *Evidence {
 	const summary = `w%d left the state that it had set%s, and did not get to "%s". ` +
 		"w%d started when all leases had ended, and w%d over a day later. Both found that state, and left it as it was."
 	return at(job.Write, summary, f.Events[job.Write].Worker, place(f, job.Write),
-		format.Shorten(job.Last, format.RequestLength), first, second).with(lastRequestOf(f, first)...)
+		format.Shorten(job.Last, format.RequestLength), first, second).with(lastRequestOf(f, first))
 }
 
 // keepsProbesOut names the lock that is to blame if the program never recovers.
@@ -77,15 +77,11 @@ func blockedProbe(f *facts.Facts, s *facts.Shortfall, sequel string) *Evidence {
 	}
 	evidence := at(f.LastFault().Event, "w%d started when all leases had ended, and did not %s, "+
 		"as it does without the fault. %s", probe, goal, fmt.Sprintf(sequel, f.LaterProbe()+s.Member))
-	return evidence.with(lastRequestOf(f, probe)...)
+	return evidence.with(lastRequestOf(f, probe))
 }
 
-// lastRequestOf returns a list with a worker's last request, or nil.
-func lastRequestOf(f *facts.Facts, worker int) []int {
-	if last := f.EventsOf(worker).FindLast((*trace.Event).IsRequest); last >= 0 {
-		return []int{last}
-	}
-	return nil
+func lastRequestOf(f *facts.Facts, worker int) int {
+	return f.EventsOf(worker).FindLast((*trace.Event).IsRequest)
 }
 
 // scriptsKeepFailing applies if a worker goes on although Redis lacks its script, and never sends it. A fresh

@@ -50,14 +50,7 @@ func (f *Facts) Competes() bool {
 	if focused := f.Focused(); focused.contendsForLock() || focused.passesLockOn() {
 		return true
 	}
-	return f.scriptsShareCheckedKey() || f.claimDecides() || (!f.TakesLock() && f.competesForJob())
-}
-
-// scriptsShareCheckedKey reports whether the scripts of two workers use one key that is no lock, together with
-// checked data. [Facts.Data] lacks what a script writes only when it sets a key like a lock.
-func (f *Facts) scriptsShareCheckedKey() bool {
-	isChecked := func(u Use) bool { return u.Verb.Has(trace.Script) && f.IsChecked(u.Event) && u.Class != ClassLock }
-	return slices.ContainsFunc(lists.Groups(lists.Filter(f.UsesOfKeys(), isChecked), Use.object), f.isShared)
+	return f.claimDecides() || (!f.TakesLock() && f.competesForJob())
 }
 
 // isContended reports whether one worker uses data that another worker may write.

@@ -75,9 +75,6 @@ func (l *Learner) Learn(t *trace.Trace) {
 
 // SetLease sets an entry of [Profile.Measured].
 func (l *Learner) SetLease(pattern string, refused Attempt) {
-	if l.profile.Measured == nil {
-		l.profile.Measured = map[string]Attempt{}
-	}
 	l.profile.Measured[pattern] = refused
 	l.learnLocksAnew()
 }
@@ -141,7 +138,7 @@ func (l *Learner) chooseBetweenKeysAndSets() {
 	p := l.profile
 	hasKey := len(p.Declared) > 0
 	for pattern, u := range l.usage {
-		hasKey = hasKey || (p.Others[pattern].Role == "" && (u.wanted || u.exclusive))
+		hasKey = hasKey || (p.Others[pattern].Role == "" && (l.candidates.Locks[pattern].Exclusive || u.exclusive))
 	}
 	maps.DeleteFunc(p.Claims, func(_ string, c Claim) bool { return c.Store == SetMember && hasKey })
 	for pattern := range l.usage {

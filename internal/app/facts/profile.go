@@ -68,7 +68,7 @@ func NewProfile(declared, dataKeys []string) *Profile {
 	return &Profile{
 		Declared: declared, DataKeys: dataKeys, Locks: map[string]Lock{}, Checked: map[trace.Hash]bool{},
 		Guarded: map[trace.Hash]bool{}, Unguarded: map[trace.Hash]bool{}, Repeatable: map[trace.Hash]bool{},
-		Handovers: map[trace.Hash]trace.Hash{},
+		Handovers: map[trace.Hash]trace.Hash{}, Measured: map[string]Attempt{}, Courses: map[string][]Course{},
 	}
 }
 

@@ -37,8 +37,6 @@ type keyUsage struct {
 	exclusive, conditional bool
 	// counts is true if an increment has created a key.
 	counts bool
-	// wanted is true if a second worker tried to set a key.
-	wanted bool
 	// changed is true if a plain command has changed a key that had no TTL.
 	changed bool
 	// passed is true if such a command came from another program than the one that had created the key.
@@ -63,22 +61,11 @@ func (u *keyUsage) isPrivate() bool { return u.several && !u.consulted }
 func (l *Learner) count(all *Facts) {
 	l.inDatabase = l.inDatabase || len(all.HoldsIn(DatabaseLock)) > 0
 	f := all.Stored()
-	setWithNX := map[int][]trace.Key{}
-	for _, a := range f.Accesses {
-		if a.Exclusive {
-			setWithNX[a.Event] = append(setWithNX[a.Event], a.Key)
-		}
-	}
 	for _, h := range f.Holds {
 		if l.usage[h.Key.Pattern] == nil {
 			l.usage[h.Key.Pattern] = &keyUsage{}
 		}
-		l.usage[h.Key.Pattern].add(f, h, slices.Contains(setWithNX[h.Acquire], h.Key))
-	}
-	for _, i := range f.Refused {
-		if u := l.usage[f.LockAt(i).Pattern]; u != nil && f.Events[i].Write {
-			u.wanted = true
-		}
+		l.usage[h.Key.Pattern].add(f, h)
 	}
 	for pattern, u := range l.usage {
 		u.bypassed = u.bypassed || (l.candidates.Locks[pattern].IsThrottle() && f.queuesBypass(pattern))
@@ -87,7 +74,7 @@ func (l *Learner) count(all *Facts) {
 	l.countConsultations(f)
 }
 
-func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
+func (u *keyUsage) add(f *Facts, h *Hold) {
 	u.holds++
 	u.released += count(h.Ending == Released)
 	u.quick += count(h.isQuick())
@@ -98,7 +85,8 @@ func (u *keyUsage) add(f *Facts, h *Hold, withNX bool) {
 		return other.Key.Pattern == h.Key.Pattern && other.Worker != h.Worker
 	})
 	_, isObserved := f.Profile.Observed[h.Key.Pattern]
-	u.exclusive = u.exclusive || withNX || isObserved
+	setsWithNX := func(use Use) bool { return use.Access != nil && use.Exclusive && use.Key == h.Key }
+	u.exclusive = u.exclusive || isObserved || slices.ContainsFunc(f.UsesOf(h.Acquire), setsWithNX)
 	acquire := &f.Events[h.Acquire]
 	u.counts = u.counts || acquire.Does(trace.Increment)
 	countsAsLock := acquire.Does(trace.Increment) && f.LockOf(h).Proven
@@ -222,7 +210,7 @@ func (l *Learner) roleAlone(pattern string) Role {
 	alwaysFillsCache := u.filled > 0 && u.filled == u.holds
 	isAlwaysLockedAndReleased := u.exclusive && u.released == u.holds
 	switch {
-	case u.consumed && !u.wanted:
+	case u.consumed && !lock.Exclusive:
 		return RolePayload
 	case u.exclusive && u.changed && !u.removed && (lock.TTL == 0 || lock.Timing != Flag):
 		return RoleData
@@ -230,7 +218,7 @@ func (l *Learner) roleAlone(pattern string) Role {
 		return RoleCache
 	case u.isIdle(lock, l.candidates.Workload):
 		return RoleIdle
-	case lock.Renewed && !u.wanted && !u.exclusive && u.released == 0:
+	case lock.Renewed && !lock.Exclusive && !u.exclusive && u.released == 0:
 		return RoleHeartbeat
 	case u.isPrivate() && lock.IsLease() && len(l.profile.Declared) == 0:
 		return RoleStatus
@@ -247,7 +235,7 @@ func (l *Learner) roleAlone(pattern string) Role {
 func (u *keyUsage) isIdle(lock Lock, workload trace.Workload) bool {
 	guardsInvariant := lock.Proven && lock.Guard == guardsChecked
 	isMostlyIdle := u.idle*2 > u.holds && workload.Loops() && !guardsInvariant
-	isUncontended := u.idle > 0 && u.quick == u.holds && !u.exclusive && !u.wanted
+	isUncontended := u.idle > 0 && u.quick == u.holds && !u.exclusive && !lock.Exclusive
 	return u.idle == u.holds || isMostlyIdle || isUncontended
 }
 

@@ -87,9 +87,6 @@ func (p *Profile) learnCourses(t *trace.Trace) {
 		course := Course{Writes: s.shapes(t), Last: t.Events[last].Shown, HasEffect: hasEffect(t, first, last)}
 		isCourse := len(s.writes) == 1 || (s.isPlain && len(s.writes) <= maxStates)
 		if isCourse && !p.isComplete(s.kind, course.Writes) && !t.Events[first].IsStartup() {
-			if p.Courses == nil {
-				p.Courses = map[string][]Course{}
-			}
 			p.Courses[s.kind] = append(p.Courses[s.kind], course)
 		}
 	}

@@ -70,10 +70,7 @@ func (c *calmRuns) all() []*outcome { return slices.Concat(c.judged(), c.otherCo
 // calibration makes the calm runs, fills in the program, and reports any failure that needs no fault.
 type calibration struct {
 	*program
-	executor  *executor
-	confirmer *confirmer
-	found     *findings
-	evidence  *evidence
+	*driver
 	// suspicious is true once a run has gone wrong. The budget does not cut short the few runs that show why.
 	suspicious bool
 }
@@ -104,7 +101,7 @@ func (c *calibration) mayPass() bool {
 
 // learn runs a job without faults and adds it to the profile.
 func (c *calibration) learn(j Job) (*outcome, error) {
-	if c.executor.budget.isSpent() && !c.suspicious {
+	if c.budget.isSpent() && !c.suspicious {
 		return nil, errStop
 	}
 	o, err := c.executor.observe(j)
@@ -127,10 +124,6 @@ func (c *calibration) add(o *outcome) {
 	if !o.IsBroken() && c.control == nil {
 		c.control = &o.plan
 	}
-}
-
-func (c *calibration) experiment(j Job) (*outcome, error) {
-	return withinBudget(c.executor.budget, c.executor.experiment, j)
 }
 
 // learnAlone learns from a job with one worker, and ends the search if the workload objects to its run.
@@ -185,7 +178,7 @@ func (c *calibration) meetBriefly(usual result) (result, error) {
 		return usual, nil
 	}
 	meeting := Job{Plan: plan.Plan{Starts: startTogether(c.Workers), Stop: briefFor}, Fresh: true}
-	o, err := withinBudget(c.executor.budget, c.executor.experiment, meeting)
+	o, err := c.experiment(meeting)
 	if err != nil || !o.PrintedTwice() {
 		return usual, err
 	}

@@ -54,9 +54,7 @@ func newDriver(ctx context.Context, s Search, runner Runner) *driver {
 }
 
 func (d *driver) explore() error {
-	c := &calibration{
-		program: d.program, executor: d.executor, confirmer: d.confirmer, found: d.found, evidence: d.evidence,
-	}
+	c := &calibration{program: d.program, driver: d}
 	d.outlook.calibration = c
 	if err := d.run(c.steps()); err != nil || d.evidence.whyUnproven().isSet() {
 		return err

@@ -31,9 +31,7 @@ func newEarlyResumes(g *program) *earlyResumes {
 }
 
 func (r *earlyResumes) observe(o *outcome) {
-	isSinglePause := len(o.plan.Faults) == 1 && o.plan.Kind() == plan.PauseAfter
-	hasStruck := len(o.Faults) > 0 && !o.Missed
-	if !isSinglePause || !hasStruck || !o.passes() {
+	if !o.hadOneFault() || o.plan.Kind() != plan.PauseAfter || !o.passes() {
 		return
 	}
 	paused := point{Facts: o.facts.Stored(), plan: o.plan, event: o.LastFault().Event}

@@ -90,9 +90,7 @@ func (d *driver) calmJobs(c *calibration) []Job {
 		return nil
 	}
 	trial, asked := d.dryRun()
-	steps := &calibration{
-		program: trial.program, executor: trial.executor, found: trial.found, evidence: trial.evidence,
-	}
+	steps := &calibration{program: trial.program, driver: trial}
 	plans := trial.program.planner.workload().calmPlans(c.examine(c.alone))
 	if c.Quick {
 		plans, _ = quickMeetings(plans)

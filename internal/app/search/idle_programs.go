@@ -50,7 +50,7 @@ func (c *calibration) reportIdlePrograms() (r result, _ error) {
 }
 
 // staysIdle runs a program alone and without requests, and reports whether it does nothing for a time.
-func staysIdle(l experimenter, program plan.Scale, length time.Duration) (bool, error) {
+func staysIdle(l lab, program plan.Scale, length time.Duration) (bool, error) {
 	alone := plan.Plan{Starts: []time.Duration{plan.Never}, Stop: length, Programs: plan.Programs{program}}
 	o, err := l.experiment(Job{Plan: alone, Exact: true})
 	if err != nil {

@@ -68,7 +68,7 @@ func (l *latePauses) pair(later, earlier []plan.Plan, request *trace.Event) {
 }
 
 func (l *latePauses) observe(o *outcome) {
-	if len(o.plan.Faults) != 1 || o.plan.Kind() != plan.PauseAfter || o.Missed {
+	if !o.hadOneFault() || o.plan.Kind() != plan.PauseAfter {
 		return
 	}
 	if next := o.After(o.LastFault().Event).Find(func(e *trace.Event) bool { return e.Kind != trace.Note }); next >= 0 {

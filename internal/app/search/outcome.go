@@ -36,6 +36,11 @@ func (o *outcome) passes() bool {
 	return holds(o) && (o.diagnosis == nil || o.diagnosis.Cause.Severity == checks.Availability)
 }
 
+// hadOneFault reports whether the run's plan has a single fault, and that fault has struck.
+func (o *outcome) hadOneFault() bool {
+	return len(o.plan.Faults) == 1 && len(o.Faults) > 0 && !o.Missed
+}
+
 func holds(o *outcome) bool { return !o.IsBroken() }
 
 // kind returns the kind of the run's finding, or "".

@@ -150,7 +150,7 @@ func (n *planner) withRetry(p plan.Plan) plan.Plan {
 // sequelsOf returns the plans that follow from a run, if it has one fault and passes.
 func (n *planner) sequelsOf(o *outcome) []plan.Plan {
 	sequels := rowOf(o.plan.Kind()).sequels
-	if sequels == nil || len(o.plan.Faults) > 1 || len(o.Faults) == 0 || !o.passes() {
+	if sequels == nil || !o.hadOneFault() || !o.passes() {
 		return nil
 	}
 	return sequels(n, o)

@@ -63,27 +63,17 @@ func (k *findings) lists(f *finding.Finding, scenario string) bool {
 	})
 }
 
-// otherShards is the phase that looks for the postponed findings under the faults that the baseline names, because
-// those plans may belong to other shards. A shard then accepts what the whole search accepts.
-type otherShards struct {
-	all       []plan.Plan
-	lab       lab
-	confirmer *confirmer
-	found     *findings
-}
-
-func (s otherShards) next() (result, error) {
-	if s.found.accepted == nil {
-		return result{}, nil
-	}
-	for _, f := range slices.Clone(s.found.postponed) {
-		for _, p := range lists.Filter(s.all, func(p plan.Plan) bool { return s.found.lists(f, p.Scenario()) }) {
-			if s.found.has(f.Cause()) {
+// searchOtherShards is the phase that looks for the postponed findings under the faults that the baseline names,
+// because those plans may belong to other shards. A shard then accepts what the whole search accepts.
+func (t sharedPhases) searchOtherShards() (result, error) {
+	for _, f := range slices.Clone(t.found.postponed) {
+		for _, p := range lists.Filter(t.single.all, func(p plan.Plan) bool { return t.found.lists(f, p.Scenario()) }) {
+			if t.found.has(f.Cause()) {
 				break
 			}
-			o, err := s.lab.experiment(Job{Plan: p})
+			o, err := t.experiment(Job{Plan: p})
 			if err == nil && o.cause() == f.Cause() {
-				err = s.confirmer.consider(o)
+				err = t.confirmer.consider(o)
 			}
 			if err != nil {
 				return result{}, err

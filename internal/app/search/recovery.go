@@ -41,7 +41,7 @@ type setback struct {
 
 // observe adds a run's fault to the setbacks, if it may have left something behind.
 func (r *recovery) observe(o *outcome) {
-	if len(o.plan.Faults) != 1 || o.Missed || !rowOf(o.plan.Kind()).leavesState {
+	if !o.hadOneFault() || !rowOf(o.plan.Kind()).leavesState {
 		return
 	}
 	sequels, canProbe := r.planner.workload().sequels(o, o.Events[o.LastFault().Event].At)

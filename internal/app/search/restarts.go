@@ -26,10 +26,10 @@ type restarts struct {
 
 func (r *restarts) observe(o *outcome) {
 	fault := o.plan.Last()
-	if len(o.plan.Faults) != 1 || !rowOf(fault.Kind).leavesState || !o.passes() || o.plan.Restarts(fault.Worker) {
+	if !o.hadOneFault() || !rowOf(fault.Kind).leavesState || !o.passes() || o.plan.Restarts(fault.Worker) {
 		return
 	}
-	if o.Missed || !hasFailed(o.facts, fault.Worker) {
+	if !hasFailed(o.facts, fault.Worker) {
 		return
 	}
 	state := stateLeftBy(o.facts, fault.Worker)

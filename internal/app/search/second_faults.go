@@ -75,8 +75,7 @@ func newSecondFaults(p *program) *secondFaults {
 func (c *secondFaults) observe(o *outcome) {
 	c.recovery = append(c.recovery, c.planner.sequelsOf(o)...)
 	fault := o.plan.Last()
-	hasOneFault := len(o.plan.Faults) == 1 && fault.Kind.HitsWorker() && !o.Missed
-	if !o.passes() || !hasOneFault || o.Shared || o.plan.ColdStart {
+	if !o.passes() || !o.hadOneFault() || !fault.Kind.HitsWorker() || o.Shared || o.plan.ColdStart {
 		return
 	}
 	run := point{Facts: o.facts.Stored(), plan: o.plan}

@@ -47,7 +47,7 @@ func newSweeps(p *program, l lab) *sweeps {
 
 // observe adds the sweeps that follow a crash. After a delay the holder comes back, and that is tested as a limit.
 func (s *sweeps) observe(o *outcome) {
-	if len(o.plan.Faults) == 1 && o.plan.Kind() == plan.Crash && !o.Missed && o.passes() {
+	if o.hadOneFault() && o.plan.Kind() == plan.Crash && o.passes() {
 		s.add(point{Facts: o.facts.Stored(), plan: o.plan})
 	}
 }

@@ -126,14 +126,9 @@ func (t takeoverRuns) next() (r result, _ error) {
 	return r, err
 }
 
-// experimenter is the part of a [lab] that the calibration has too.
-type experimenter interface {
-	experiment(Job) (*outcome, error)
-}
-
 // allows reports whether a plan passes without its faults. It does not if the check counts workers or rounds, or
 // if the run would be too large, judging by a usual run.
-func allows(l experimenter, p plan.Plan, usual *trace.Trace) (bool, error) {
+func allows(l lab, p plan.Plan, usual *trace.Trace) (bool, error) {
 	if !fits(usual, p.Stop) || len(p.Starts) > plan.MaxWorkers {
 		return false, nil
 	}

@@ -30,7 +30,7 @@ type waiters struct {
 
 func (s *waiters) observe(o *outcome) {
 	fault, f := o.plan.Last(), o.facts.Stored()
-	isPause := len(o.plan.Faults) == 1 && fault.Kind.Pauses() && !o.Missed
+	isPause := o.hadOneFault() && fault.Kind.Pauses()
 	isLongest := fault.For > max(s.outlasted, trace.BriefPause)
 	if isPause && isLongest && !o.isFastForwarded() && f.HasWaiterThroughPause() {
 		s.outlasted, s.affordable = fault.For, min(fault.For/time.Duration(len(f.Refused)), time.Hour)*maxPolls
