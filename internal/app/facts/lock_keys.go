@@ -66,12 +66,13 @@ func inferredKeys(t *trace.Trace, p *Profile) map[trace.Location]bool {
 		worker := t.Events[u.Event].Worker
 		isLeasedByScript := u.Verb.Has(trace.Script) && u.PTTL > 0 && len(u.Tokens) > 0
 		_, isObserved := p.Observed[u.Key.Pattern]
+		deletes := u.removes() || u.Verb.Has(trace.Delete) // the work may have outlasted the key
 		switch {
 		case isObserved, u.creates() && (u.Exclusive || isLeasedByScript || p.resemblesLock(u.Access)):
 			keys[u.Location] = true
 		case u.creates() && mayBeAcquire(t, all, i):
 			creator[u.Location] = worker
-		case u.removes() && creator[u.Location] == worker:
+		case deletes && creator[u.Location] == worker:
 			keys[u.Location] = true
 		}
 	}
