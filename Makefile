@@ -92,7 +92,8 @@ check-tools: ## the quick tests of the module ./tools, which take long to compil
 	@cd tools && GO=$(GO) ../scripts/go-test.sh -vet=off ./...
 
 bench: ## the speed of runs, commands and checkers, on one core (the program sets GOGC like this)
-	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/...
+	$(GO) test -run '^$$' -bench . -cpu 1 -count 5 -timeout 30m ./cluster/sim ./campaign ./campaign/explore ./checker/... \
+		./internal/app/causes
 
 bench-searches: ## quick and full searches beside those of the last release; a round takes half an hour
 	$(GO) test -tags long -run '^$$' -bench 'Searches/$(SEARCHES)' -benchtime $(ROUNDS)x -timeout 0 ./tests/speed
