@@ -25,7 +25,7 @@ func (w *World) Endpoints(client string) []impl.Node {
 	case t == cluster.Replicated:
 		return []impl.Node{primary(func(ctx context.Context) (net.Conn, error) { return w.Dial(ctx, client, w.PrimaryNode()) })}
 	case t == cluster.Sentinel:
-		d := w.discovery(client, cluster.MasterName, w.nodes[w.cfg.Nodes:])
+		d := staggerSentinels(w.discovery(client, cluster.MasterName, w.nodes[w.cfg.Nodes:]))
 		n := primary(func(ctx context.Context) (net.Conn, error) { return redisclient.DialPrimary(ctx, d) })
 		n.Discovery, n.Connect = d, func(o *redis.Options) redis.UniversalClient { return failoverClient(d, o) }
 		return []impl.Node{n}

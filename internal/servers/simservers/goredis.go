@@ -20,22 +20,66 @@ import (
 
 func failoverClient(d *impl.Discovery, o *redis.Options) *redis.Client {
 	turn := &sentinelTurn{changed: make(chan struct{})}
+	var opened atomic.Int64
 	client := redisclient.Failover(&impl.Discovery{
 		MasterName: d.MasterName, Addrs: d.Addrs,
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
-			if !slices.Contains(d.Addrs, addr) {
+			isSentinel := slices.Contains(d.Addrs, addr)
+			if !isSentinel {
 				turn.endLookup()
-				return d.Dial(ctx, addr)
 			}
 			c, err := d.Dial(ctx, addr)
-			if err != nil {
+			switch {
+			case err != nil:
 				return nil, err
+			case isSentinel:
+				return turn.take(ctx, addr, c)
 			}
-			return turn.take(ctx, addr, c)
+			return &primaryConn{Conn: c, number: opened.Add(1)}, nil
 		},
 	}, o)
 	client.AddHook(serialDials{busy: make(chan struct{}, 1), turn: turn})
 	return client
+}
+
+// sentinelStagger is the least delay of a dial to a sentinel. It is far from the whole microseconds by which
+// goroutines are separated after a pause, so that the two do not cancel out.
+const sentinelStagger = 50 * time.Nanosecond
+
+// staggerSentinels delays each dial to a sentinel by a time that is unique to that sentinel.
+//
+// go-redis dials all sentinels at once, and its clients for them take no [redis.Limiter], with which the simulator
+// separates the failures on nodes. Without the delay, the scheduler would decide which dial resumes first after a
+// pause, and which backoff each one draws from the shared random source:
+//
+//	0      s1 and s2 refuse
+//	0.4    both refuse the fifth attempt, and the two goroutines race for the next random number
+func staggerSentinels(d *impl.Discovery) *impl.Discovery {
+	dial := d.Dial
+	d.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
+		if i := slices.Index(d.Addrs, addr); i >= 0 {
+			time.Sleep(sentinelStagger + time.Duration(i))
+		}
+		return dial(ctx, addr)
+	}
+	return d
+}
+
+// primaryConn is a failover client's connection to a primary.
+type primaryConn struct {
+	net.Conn
+	number int64 // among those of its client
+}
+
+// Close takes effect at an instant of the connection's own, within a microsecond. After a failover, go-redis closes
+// all connections to the old primary at once and in the order of a map. The commands that wait on them would race
+// for their backoffs.
+func (c *primaryConn) Close() error {
+	const least, instants = 100, 800
+	time.AfterFunc(time.Duration(least+c.number%instants), func() {
+		_ = c.Conn.Close() // closing a simulated connection cannot fail
+	})
+	return nil
 }
 
 // noHook implements [redis.Hook] and changes nothing.
@@ -75,6 +119,7 @@ type sentinelTurn struct {
 	addr    string
 	open    int // connections to addr
 	changed chan struct{}
+	waits   int // how often a connection has waited for the turn
 	// lookup is not nil while the client asks for the primary, and is closed afterwards.
 	lookup chan struct{}
 	// chosen keeps the turn with addr until the lookup ends, even if a fault breaks its connections.
@@ -125,22 +170,35 @@ func (t *sentinelTurn) choose() {
 func (t *sentinelTurn) take(ctx context.Context, addr string, c net.Conn) (net.Conn, error) {
 	for {
 		t.mu.Lock()
-		changed := t.changed
 		if t.open == 0 && !t.chosen || t.addr == addr {
 			t.addr = addr
 			t.open++
 			t.mu.Unlock()
 			return &sentinelConn{Conn: c, turn: t, release: sync.OnceFunc(t.release)}, nil
 		}
+		changed, place := t.changed, t.waits
+		t.waits++
 		t.mu.Unlock()
+		// Either event wakes several waiters at once, because dials that begin together also time out
+		// together. Both events can share an instant, so it must not matter which one is selected.
 		select {
 		case <-changed:
-			time.Sleep(time.Duration(addr[len(addr)-1]) * time.Microsecond) // waiters continue in a fixed order
 		case <-ctx.Done():
+		}
+		sleepUntilPlace(place)
+		if err := ctx.Err(); err != nil {
 			_ = c.Close() // it is unused
-			return nil, ctx.Err()
+			return nil, err
 		}
 	}
+}
+
+// sleepUntilPlace sleeps until the given microsecond of the next round, so that waiters with different places
+// never continue together, whenever they were woken. It keeps the nanoseconds, which tell clients apart.
+func sleepUntilPlace(place int) {
+	const places = 100 // far more than wait at a time
+	current := int(time.Now().UnixMicro() % places)
+	time.Sleep(time.Duration(places-current+place%places) * time.Microsecond)
 }
 
 func (t *sentinelTurn) release() {

@@ -14,6 +14,7 @@ package simservers
 import (
 	"errors"
 	"os"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -110,6 +111,7 @@ func (w *World) loop() {
 
 // do calls f with the lock held, and then handles what follows from it.
 func (w *World) do(f func()) {
+	yield()
 	w.mu.Lock()
 	w.net.now = time.Now().UnixNano()
 	f()
@@ -131,6 +133,17 @@ func (w *World) do(f func()) {
 		w.mu.Lock()
 	}
 	w.mu.Unlock()
+}
+
+// yield lets the goroutines that are ready at this instant run first. Otherwise they would get the processor
+// during a wait for a server's process, but only if that wait is long enough in real time.
+//
+// The scheduler sometimes resumes a goroutine that has yielded ahead of the others, so once is not enough.
+// [sim.Settle] is no alternative, because the others may be waiting for a mutex that the caller holds.
+func yield() {
+	for range 3 {
+		runtime.Gosched()
+	}
 }
 
 // try is [World.do] for a function that can fail.

@@ -3,7 +3,9 @@
 package simservers_test
 
 import (
+	"context"
 	"errors"
+	"net"
 	"testing"
 	"time"
 
@@ -19,6 +21,7 @@ import (
 func inWorld(t *testing.T, topology cluster.Topology, nodes int, f func(*simservers.World, redis.UniversalClient)) (lost error) {
 	t.Helper()
 	path := server(t)
+	defer withoutDNS()()
 	err := sim.Bubble(func() {
 		w, err := simservers.New(simbackend.Config{
 			Config: sim.Config{Topology: topology, Nodes: nodes, Clients: 2, Seed: 1}, Program: path, OnLost: func(err error) { lost = err },
@@ -41,4 +44,14 @@ func inWorld(t *testing.T, topology cluster.Topology, nodes int, f func(*simserv
 		t.Fatal(err)
 	}
 	return lost
+}
+
+// withoutDNS keeps lookups off the network, as the harness does for a run: go-redis looks up the placeholder address
+// of a failover client. The first lookup is made here, because it creates channels that must not belong to a bubble.
+func withoutDNS() (restore func()) {
+	refuse := func(context.Context, string, string) (net.Conn, error) { return nil, errors.ErrUnsupported }
+	before := net.DefaultResolver
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: refuse}
+	_, _ = net.LookupHost("holdfast.invalid.") // it fails
+	return func() { net.DefaultResolver = before }
 }
