@@ -171,14 +171,20 @@ func (f *Facts) isAttempt(request int, h *Hold) bool {
 }
 
 // writesOnlyWhileHeld reports whether an event is a write of the thread that has a hold, and that thread never
-// makes this write without the lock. Every write follows a key that is not released, so that proves nothing.
+// makes this write without the lock. Every write follows a key that is not released, so that proves nothing. A release
+// that comes after the end of the lease counts too.
 func (f *Facts) writesOnlyWhileHeld(h *Hold, event int) bool {
 	write := &f.Events[event]
-	if h.End < 0 || !write.Write || write.Thread != f.Events[h.Acquire].Thread || !f.WritesData(event) {
+	isGivenUp := h.End >= 0 || f.intendedEnd(h) > h.To
+	if !isGivenUp || !write.Write || write.Thread != f.Events[h.Acquire].Thread || !f.WritesData(event) {
 		return false
 	}
 	return !f.EventsOf(h.Worker).AnyIndex(func(i int) bool {
-		return f.Events[i].Site == write.Site && !slices.ContainsFunc(f.HeldAt(i), h.SameLock)
+		if f.Events[i].Site != write.Site {
+			return false
+		}
+		latest := f.LastHoldOf(h.Worker, func(own *Hold) bool { return own.Acquire <= i && own.SameLock(h) })
+		return latest == nil || f.Events[i].At > f.intendedEnd(latest)
 	})
 }
 

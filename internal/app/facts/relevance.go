@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/lists"
@@ -29,21 +30,13 @@ func (f *Facts) IsChecked(event int) bool {
 	return e.Checked || f.Profile.Checked[e.Site]
 }
 
-// guardOf returns what a hold guards. A lease that has ended too early is meant to guard everything up to its
-// holder's last request about it.
+// guardOf returns what a hold guards.
 func (f *Facts) guardOf(h *Hold) (guard Guard) {
 	isReleaseChecked := h.Ending == Released && f.IsChecked(h.End)
 	if (f.IsChecked(h.Acquire) || isReleaseChecked) && !f.Events[h.Acquire].IsStartup() {
 		return guardsChecked
 	}
-	until := h.To
-	if h.Ending == Expired {
-		asks := func(i int) bool { return f.AsksAbout(h, i) }
-		for _, i := range f.After(h.Acquire).Until(f.NextAcquire(h)).Indices(asks) {
-			until = max(until, f.Events[i].At)
-		}
-	}
-	for i, e := range f.After(h.Acquire).Through(until) {
+	for i, e := range f.After(h.Acquire).Through(f.intendedEnd(h)) {
 		switch {
 		case e.IsStartup() || (f.IsOn(i, h.Key) && !f.UsesData(i)):
 		case f.IsChecked(i): // the work may also set a marker, which looks like a lock
@@ -56,6 +49,19 @@ func (f *Facts) guardOf(h *Hold) (guard Guard) {
 		return precedesChecked
 	}
 	return guard
+}
+
+// intendedEnd returns until when a hold is meant to last. One that has ended too early is meant to last until its
+// holder's last request about it.
+func (f *Facts) intendedEnd(h *Hold) time.Duration {
+	until := h.To
+	if h.Ending != Released {
+		asks := func(i int) bool { return f.AsksAbout(h, i) }
+		for _, i := range f.After(h.Acquire).Until(f.NextAcquire(h)).Indices(asks) {
+			until = max(until, f.Events[i].At)
+		}
+	}
+	return until
 }
 
 // precedesCheckedWork reports whether a holder does checked work after its release, without asking for another lock
