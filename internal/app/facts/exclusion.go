@@ -68,7 +68,7 @@ func signatures(t *trace.Trace, u Use) []trace.Hash {
 func (u Use) leavesRecord() bool {
 	removed, added := difference(u.before.Tokens, u.Tokens)
 	onlyLeaves := len(removed) > 0 && len(added) == 0 && len(u.Tokens) > 0
-	return u.Exists() && !onlyLeaves && !u.Verb.Has(trace.Increment)
+	return u.Exists() && !onlyLeaves && !u.Verb.Has(trace.Increment|trace.Decrement)
 }
 
 func (u Use) changes() bool {
@@ -76,6 +76,12 @@ func (u Use) changes() bool {
 		return u.Writes && u.Commit >= 0
 	}
 	return u.changesKey()
+}
+
+// onlyCounts reports whether a use changes a counter that is taken before and after it. A rival may do that while it is
+// refused, as with an INCR that returns 2.
+func (u Use) onlyCounts() bool {
+	return u.Access != nil && u.Verb.Has(trace.Increment|trace.Decrement) && !u.wasEmpty && !u.Zero
 }
 
 // mayRenew reports whether a change may have begun a new lease.
@@ -147,18 +153,27 @@ type contest struct {
 	// acquiring has the form of each worker's first change.
 	acquiring      map[trace.Hash]bool
 	beginsWithRead bool
+	// admitsByCount is true if an attempt that only counts has led to the work.
+	admitsByCount bool
 }
 
 // newContest needs the releases that earlier runs have shown, because a worker may begin with one by mistake.
 func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest {
+	// Each step matters in a counter that the setup has filled, as a stock, or that admits several workers at once.
+	c := contestOf(t, uses, isFree, func(u Use) bool { return u.changes() && !u.onlyCounts() })
+	if !uses[0].wasEmpty || c.admitsByCount {
+		return contestOf(t, uses, isFree, Use.changes)
+	}
+	return c
+}
+
+func contestOf(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool, changes func(Use) bool) *contest {
 	c := &contest{Trace: t, acquiring: map[trace.Hash]bool{}}
 	c.beginsWithRead = uses[0].Reads
+	c.changes = lists.Filter(uses, changes)
 	useAt := map[int]Use{}
 	for _, u := range uses {
 		useAt[u.Event] = u
-		if u.changes() {
-			c.changes = append(c.changes, u)
-		}
 	}
 	attempts, work, hasAcquired := map[trace.Hash]bool{}, map[trace.Hash]bool{}, map[int]bool{}
 	for _, acquire := range c.changes {
@@ -182,9 +197,13 @@ func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest
 		isLikeAcquire := len(c.acquiring) > 1 && !hasAsked[c.worker(u)] && attempts[t.Events[u.Event].Site]
 		isAttempt := attempts[stepAt(t, u.Event)] || isLikeAcquire
 		hasAsked[c.worker(u)] = true
-		isGranted := u.changes() && c.acquires(u)
-		if len(work) > 0 && isAttempt && !isGranted && !c.goesOnTo(work, u.Event) {
+		isGranted := changes(u) && c.acquires(u)
+		switch {
+		case len(work) == 0 || !isAttempt || isGranted:
+		case !c.goesOnTo(work, u.Event):
 			c.refusals = append(c.refusals, u)
+		case u.onlyCounts():
+			c.admitsByCount = true
 		}
 	}
 	slices.SortStableFunc(c.refusals, Use.order)

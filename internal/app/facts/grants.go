@@ -57,7 +57,8 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 // observe applies what [Profile.Observed] knows about an access. It reports whether a worker has taken the key from its
 // holder, and has left the tokens as they were.
 func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
-	u, lock := Use{Event: a.Event, Access: a, before: s.previous}, f.Profile.Observed[a.Key.Pattern]
+	u := Use{Event: a.Event, Access: a, before: s.previous, wasEmpty: len(s.holds) == 0}
+	lock := f.Profile.Observed[a.Key.Pattern]
 	s.previous = a
 	if !u.changesKey() {
 		return false
@@ -70,8 +71,8 @@ func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
 	s.isReleased = u.Exists() && (slices.Contains(lock.Releases, all[0]) || slices.Contains(lock.Releases, all[1]))
 	// A late holder may acquire the key again, but not by deleting it.
 	isHolder := func(h *Hold) bool { return h.Worker == f.workerOf(u) && (!h.isOverdue(a.At) || !u.Exists()) }
-	keepsTokens := slices.Equal(a.Tokens, u.before.Tokens)
-	return keepsTokens && slices.Contains(lock.Acquires, all[0]) && !slices.ContainsFunc(s.holds, isHolder)
+	mayReplace := slices.Equal(a.Tokens, u.before.Tokens) && !u.onlyCounts()
+	return mayReplace && slices.Contains(lock.Acquires, all[0]) && !slices.ContainsFunc(s.holds, isHolder)
 }
 
 // addFurtherKeys lets a request touch a lock if it uses only a key of [Observed.With].
@@ -142,6 +143,8 @@ func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []stri
 		}
 		if slices.Contains(tokens, h.Token) {
 			after = append(after, h)
+		} else if release := f.earlierDecrement(h, a); release >= 0 {
+			h.finish(release, f.Events[release].At, Released)
 		} else {
 			h.finish(a.Event, a.At, f.endingBy(h, a, worker, len(added) > 0))
 		}
@@ -172,6 +175,16 @@ func (f *Facts) apply(a *trace.Access, worker int, before []*Hold, tokens []stri
 		f.Refused = append(f.Refused, a.Event)
 	}
 	return after
+}
+
+// earlierDecrement returns the request with which a holder has lowered its counter before the access of another
+// request has brought it to 0, or -1. The counter stays above 0 while a refused rival has yet to undo its attempt.
+func (f *Facts) earlierDecrement(h *Hold, a *trace.Access) int {
+	if !a.Verb.Has(trace.Decrement) || f.Events[a.Event].Worker == h.Worker {
+		return -1
+	}
+	lowers := func(i int) bool { return f.Events[i].Does(trace.Decrement) && f.IsOn(i, h.Key) }
+	return f.After(h.Acquire).UpTo(a.Event).FindIndex(lowers)
 }
 
 // repeatsInVain reports whether a holder repeats its acquire and gets a different reply, as happens when a

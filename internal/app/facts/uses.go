@@ -14,6 +14,8 @@ type Use struct {
 	// Access has the key and its fields. It is nil for any other object, and before is the key's previous access.
 	*trace.Access
 	before *trace.Access
+	// wasEmpty is true if the key had no count before: it was missing or 0, or a worker had overwritten it.
+	wasEmpty bool
 	// Table and File are empty for any other object.
 	Table, File string
 	// Reads and Writes are both false if the effect is not known, as for a script that leaves a key as it was.
@@ -88,11 +90,16 @@ func usesOfKeys(t *trace.Trace) (all []Use) {
 	}
 	missing := &trace.Access{PTTL: trace.Missing}
 	latest, changes := map[trace.Location]*trace.Access{}, map[call]bool{}
+	isReset := map[trace.Location]bool{}
 	all = make([]Use, 0, len(t.Accesses))
 	for i := range t.Accesses {
 		a := &t.Accesses[i]
 		u := Use{Event: a.Event, Access: a, before: cmp.Or(latest[a.Location], missing), Commit: a.Event}
 		latest[a.Location] = a
+		u.wasEmpty = !u.before.Exists() || isReset[a.Location]
+		if !a.Verb.Has(trace.Read | trace.Expire) {
+			isReset[a.Location] = a.Zero || (a.ByWorker() && a.Verb.Has(trace.Set))
+		}
 		if !a.ByWorker() {
 			continue
 		}

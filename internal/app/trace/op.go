@@ -68,6 +68,8 @@ const (
 	SetAll  // sets all of its keys or none, as MSETNX does
 
 	Connect // notes a refused connection that leaves the run without a verdict
+
+	Decrement // DECR or DECRBY
 )
 
 // Has reports whether the set has any of these verbs.

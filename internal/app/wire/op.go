@@ -42,6 +42,7 @@ var redisVerbs = []verbPattern{
 	{trace.Set, regexp.MustCompile(`^(SET|[PM]?SETEX|GETSET)$`)},
 	{trace.SetAll, regexp.MustCompile(`^MSET(EX|NX)$`)},
 	{trace.Increment, regexp.MustCompile(`^INCR(BY)?$`)},
+	{trace.Decrement, regexp.MustCompile(`^DECR(BY)?$`)},
 	{trace.Add, regexp.MustCompile(`^([LR]PUSH|[HZ]?(INCR|DECR)\w*|APPEND|XADD)$`)},
 	{trace.Delete, regexp.MustCompile(`^(DEL|UNLINK|DELEX|DELIFEQ)$`)},
 	{trace.Expire, regexp.MustCompile(`EXPIRE(AT)?$`)},

@@ -42,7 +42,7 @@ type change struct {
 // report returns a change as a server would report it.
 func (c change) report(at time.Duration, worker int) history.Server {
 	s := history.Server{Cmd: c.command, Key: c.name, Owner: c.tokens, Value: c.count, PTTL: trace.Missing}
-	s.Contents = c.tokens
+	s.Contents = cmp.Or(c.tokens, c.count)
 	if worker > 0 {
 		s.Client = fmt.Sprint("c", worker)
 	}
