@@ -129,19 +129,24 @@ func beforeRequest(p point) plan.Fault {
 	return plan.Fault{Kind: plan.PauseBefore, Worker: e.Worker, At: e.At.Truncate(time.Microsecond)}
 }
 
-// arrivalsAtResume lets a holder that was paused beyond its lease release the lock while a second worker holds it, and
-// then lets a third ask. Its other late requests meet the second holder in [retimedPauses].
-func arrivalsAtResume(n *planner, p point, l length, pause plan.Fault) [][]time.Duration {
+// arrivalsAtResume lets another worker hold the lock when a holder that was paused beyond its lease goes on.
+func arrivalsAtResume(n *planner, p point, l length, pause plan.Fault) (all [][]time.Duration) {
 	h := p.hold()
 	if l != long || h == nil || h.Ending != facts.Released {
 		return nil
 	}
-	if hasRivals := n.workers > 2 || (n.workers == 2 && p.hasFinished(h)); !hasRivals {
-		return nil
+	middle := (h.From + h.To) / 2
+	if extension := p.plainExtension(pause.Kind); extension != nil && n.workers > 1 {
+		// The paused worker extends the lock while the second worker holds it.
+		all = append(all, plan.Staggered(n.takeoverWorkers(), extension.At+pause.For-middle, arrivalGap))
 	}
-	release := h.To + pause.For
-	second, third := release-(h.From+h.To)/2, release+time.Millisecond-h.From
-	return [][]time.Duration{plan.Staggered(n.workers, second, third-second)}
+	if n.workers > 2 || (n.workers == 2 && p.hasFinished(h)) {
+		// The paused worker releases while the second worker holds the lock, and then the third asks.
+		release := h.To + pause.For
+		second, third := release-middle, release+time.Millisecond-h.From
+		all = append(all, plan.Staggered(n.workers, second, third-second))
+	}
+	return all
 }
 
 func slowCallApplies(n *planner, p point, l length) bool {

@@ -286,6 +286,26 @@ func (p point) renews() bool {
 	return slices.ContainsFunc(h.Leases, func(l facts.Lease) bool { return l.From > e.At && l.From <= e.Answered })
 }
 
+// plainExtension returns the first request after a pause at the point, if that request extends the lease without
+// a script, and so without comparing the token in the same step. Otherwise it returns nil. The point must be
+// from a run of one worker.
+func (p point) plainExtension(pause plan.Kind) *trace.Event {
+	h, first := p.hold(), p.event
+	if pause == plan.PauseAfter {
+		first++
+	}
+	next := p.Since(first).UpTo(h.End).Find((*trace.Event).IsRequest)
+	if next < 0 {
+		return nil
+	}
+	e := &p.Events[next]
+	isAfterAcquire := e.At > p.Events[h.Acquire].Answered
+	if isAfterAcquire && e.Write && p.LockAt(next) == h.Key && !e.Does(trace.Script|trace.Compare) {
+		return e
+	}
+	return nil
+}
+
 // renewalWithin returns the time of the holder's first renewal, at or after the point, that is less than
 // grace before the end of the hold. After an earlier SIGTERM, the holder would be killed before it finishes,
 // which is only a crash.
