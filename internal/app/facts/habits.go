@@ -78,8 +78,10 @@ func (f *Facts) learnReleases() {
 			}
 		}
 		for _, h := range holds {
-			habit.Keeps = habit.Keeps || f.spansRequests(h)
 			f.addStepsOf(h, habit)
+		}
+		if slices.ContainsFunc(holds, f.spansRequests) {
+			habit.Keeps = true
 		}
 		isSameLock := func(h *Hold) bool { return h.Key.Pattern == pattern }
 		for i, e := range f.All() {
