@@ -159,12 +159,14 @@ type contest struct {
 
 // newContest needs the releases that earlier runs have shown, because a worker may begin with one by mistake.
 func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest {
-	// Each step matters in a counter that the setup has filled, as a stock, or that admits several workers at once.
-	c := contestOf(t, uses, isFree, func(u Use) bool { return u.changes() && !u.onlyCounts() })
-	if !uses[0].wasEmpty || c.admitsByCount {
-		return contestOf(t, uses, isFree, Use.changes)
+	if uses[0].wasEmpty {
+		passesOn := func(u Use) bool { return u.changes() && !u.onlyCounts() }
+		if c := contestOf(t, uses, isFree, passesOn); !c.admitsByCount {
+			return c
+		}
 	}
-	return c
+	// Each step matters in a counter that the setup has filled, as a stock, or that admits several workers at once.
+	return contestOf(t, uses, isFree, Use.changes)
 }
 
 func contestOf(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool, changes func(Use) bool) *contest {

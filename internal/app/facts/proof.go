@@ -175,8 +175,10 @@ func (f *Facts) isAttempt(request int, h *Hold) bool {
 // that comes after the end of the lease counts too.
 func (f *Facts) writesOnlyWhileHeld(h *Hold, event int) bool {
 	write := &f.Events[event]
-	isGivenUp := h.End >= 0 || f.intendedEnd(h) > h.To
-	if !isGivenUp || !write.Write || write.Thread != f.Events[h.Acquire].Thread || !f.WritesData(event) {
+	if !write.Write || write.Thread != f.Events[h.Acquire].Thread || !f.WritesData(event) {
+		return false
+	}
+	if isGivenUp := h.End >= 0 || f.intendedEnd(h) > h.To; !isGivenUp {
 		return false
 	}
 	return !f.EventsOf(h.Worker).AnyIndex(func(i int) bool {
