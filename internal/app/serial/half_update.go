@@ -98,11 +98,12 @@ func hasObject(amounts map[amount]bool, object string) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(amounts)), func(a amount) bool { return a.object == object })
 }
 
-func sumOf(moved map[amount]float64, amounts map[amount]bool) (sum float64) {
+func sumOf(moved map[amount]float64, amounts map[amount]bool) float64 {
+	var terms []float64
 	for a := range amounts {
-		sum += moved[a]
+		terms = append(terms, moved[a])
 	}
-	return sum
+	return stableSum(terms)
 }
 
 // halfUpdate finds a transfer that a fault has interrupted, and that nothing can repair: its worker has left no other

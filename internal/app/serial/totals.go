@@ -1,7 +1,9 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -33,6 +35,18 @@ func (m *Model) totals(r result, object string) map[position]float64 {
 // differ allows for the rounding of decimal fractions.
 func differ(a, b float64) bool { return math.Abs(a-b) > 1e-6 }
 
+// stableSum returns a sum whose rounding does not depend on the order of its terms, which it sorts. The largest come
+// first, so that opposites cancel before they can absorb a small term.
+func stableSum(terms []float64) (sum float64) {
+	slices.SortFunc(terms, func(a, b float64) int {
+		return cmp.Or(cmp.Compare(math.Abs(b), math.Abs(a)), cmp.Compare(a, b))
+	})
+	for _, term := range terms {
+		sum += term
+	}
+	return sum
+}
+
 // countsAttempts reports whether an object only counts its writes, and a holder makes them before it has read anything.
 func (m *Model) countsAttempts(r result, object string) bool {
 	alone := m.runs[0].result
@@ -46,12 +60,9 @@ func (m *Model) countsAttempts(r result, object string) bool {
 		})
 		return check > w.event
 	}
-	sum := 0.0
-	for at, total := range m.totals(r, object) {
-		if at != itemCount {
-			sum += total
-		}
-	}
+	totals := m.totals(r, object)
+	delete(totals, itemCount)
+	sum := stableSum(slices.Collect(maps.Values(totals)))
 	return !differ(sum, float64(len(r.writesTo[object]))) && slices.ContainsFunc(alone.writesTo[object], precedesCheck)
 }
 
