@@ -1,16 +1,22 @@
 package facts
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
 
 // LeftBehind returns a hold that will never expire and that its worker has left behind, although
 // its lock is normally released or has a TTL. It returns nil if there is none. A claim is left to the
-// recovery check, because it may end in ways that the trace does not show.
+// recovery check, because it may end in ways that the trace does not show. So is a lease that outlasts the probe.
 func (f *Facts) LeftBehind() *Hold {
+	const longLease = trace.ProbeDelay * 9 / 10 // a measured lease is a little shorter than the real one
 	return f.FindHold(func(h *Hold) bool {
 		lock := f.LockOf(h)
 		isUnreleased := (h.TTL == 0 || (h.IsPassive && h.Persists)) && lock.Released
 		lacksUsualTTL := h.Persists && lock.TTL > 0 && !lock.Persists && !f.Calm
-		return h.Ending == StillHeld && !h.IsClaim() && !f.Exit(h.Worker).Stopped && (isUnreleased || lacksUsualTTL)
+		mayEndLater := h.IsClaim() || (h.IsPassive && h.LastLease().To-h.LastLease().From >= longLease)
+		return h.Ending == StillHeld && !mayEndLater && !f.Exit(h.Worker).Stopped && (isUnreleased || lacksUsualTTL)
 	})
 }
 

@@ -88,7 +88,7 @@ func (r *run) probeLeftBehind() {
 		held, _ := r.leftBehind()
 		return held == acquire
 	}
-	start, duration := r.now()+time.Hour, r.setting.Duration+10*time.Second
+	start, duration := r.now()+trace.ProbeDelay, r.setting.Duration+10*time.Second
 	r.refill(start-commandTimeout, lock.Objects...)
 	r.probeWhileDataChanges(start, duration, lock.Worker, isStillHeld)
 	if r.app.Prepare != nil && !r.hasAsked(probe, lock) && isStillHeld() {

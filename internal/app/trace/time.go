@@ -18,6 +18,8 @@ const (
 	ElectionTime = 3500 * time.Millisecond
 	// DefaultSilence is how long the replicas of a service must make no request for a run to end.
 	DefaultSilence = time.Minute
+	// ProbeDelay is the time after which a worker asks for a lock that was left behind without a TTL.
+	ProbeDelay = time.Hour
 	// Forever is later than any event.
 	Forever = time.Duration(1 << 62)
 )
