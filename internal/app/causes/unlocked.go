@@ -35,13 +35,14 @@ func writeWithoutLock(f *facts.Facts) *Evidence {
 }
 
 // isPreamble reports whether the invariant does not read a write, and its worker has made the same write before it
-// first asked for a lock. Such a write needs no lock, even if a holder makes it too, as in a test of each connection.
+// first asked for a lock, or sends it with an acquire. Such a write needs no lock, even if a holder makes it too, as in
+// a test of each connection.
 func isPreamble(f *facts.Facts, write int) bool {
 	earlier := f.EventsOf(f.Events[write].Worker).UpTo(write)
 	if lock := earlier.FindIndex(f.TouchesLock); lock >= 0 {
 		earlier = earlier.UpTo(lock)
 	}
-	return !f.IsChecked(write) && earlier.Any(f.Events[write].Equals)
+	return !f.IsChecked(write) && (earlier.Any(f.Events[write].Equals) || !askedFor(f, write).IsZero())
 }
 
 // duplicateWithoutLock is like writeWithoutLock, but examines the two events of [facts.Facts.Duplicate],
