@@ -107,7 +107,7 @@ func delayApplies(n *planner, p point, l length) bool {
 		fitsRun := delay <= n.workload().longestPause
 		return (p.IsLocked(p.event) || len(n.profile.Locks) == 0) && fitsRun
 	case l == brief:
-		return !p.IsRefused(p.event) && !p.IsFromFramework(p.event)
+		return !p.IsRefused(p.event) && p.mayBeUsersCode()
 	}
 	return true
 }

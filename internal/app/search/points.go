@@ -99,12 +99,19 @@ func (n *planner) firstPoint(o *outcome) point {
 // Requests during startup do not, nor do NOSCRIPT attempts, which only the first worker makes.
 func isTurn(e *trace.Event) bool { return e.IsRequest() && !e.IsStartup() && !e.Got(trace.NoScript) }
 
-// isTarget reports whether the event is a request of the user's code, or a write under a lock.
+// isTarget reports whether the event may be a request of the user's code, or is a write under a lock.
 func (p point) isTarget() bool {
 	if isProbe := p.request().Worker > p.Workers; isProbe || !isTurn(p.request()) {
 		return false
 	}
-	return !p.IsFromFramework(p.event) || (p.request().Write && p.IsLocked(p.event))
+	return p.mayBeUsersCode() || (p.request().Write && p.IsLocked(p.event))
+}
+
+// mayBeUsersCode reports whether the request is not known to be a framework's. A helper function through which the user
+// sends all requests looks like a framework, but may use the invariant's data, or a lock that is not recognized.
+func (p point) mayBeUsersCode() bool {
+	mayMatter := p.IsChecked(p.event) || p.Profile.LacksLock()
+	return !p.IsFromFramework(p.event) || (mayMatter && !p.IsBrokerTraffic(p.event))
 }
 
 // class is equal for requests at which a fault is likely to have the same effect.
