@@ -1,12 +1,15 @@
 package facts
 
 import (
+	"cmp"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/lists"
 )
 
 // lockKeys returns the keys that are declared or set like locks, apart from those that are declared to be data.
@@ -35,10 +38,32 @@ func matcherOf(patterns []string) func(name string) bool {
 	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".")
 	var expressions []string
 	for _, pattern := range patterns {
-		expressions = append(expressions, wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(pattern, "?"))))
+		expressions = append(expressions, wildcards.Replace(regexp.QuoteMeta(trace.Escape(pattern))))
 	}
 	return regexp.MustCompile("(?s)^(?:" + strings.Join(expressions, "|") + ")$").MatchString
 }
+
+// UnusedPatterns returns the user's patterns of locks and of data that match nothing in the runs without faults.
+func (l *Learner) UnusedPatterns() (locks, data []string) {
+	var keys, others []string
+	for _, t := range l.runs {
+		for _, u := range usesOf(t) {
+			if u.Access != nil {
+				keys = append(keys, u.Key.Name)
+			} else {
+				others = append(others, u.Table, u.declaredName())
+			}
+		}
+	}
+	unmatched := func(patterns, names []string) []string {
+		matchesNone := func(pattern string) bool { return !slices.ContainsFunc(names, matcherOf([]string{pattern})) }
+		return lists.Filter(patterns, matchesNone)
+	}
+	return unmatched(l.profile.Declared, keys), unmatched(l.profile.DataKeys, slices.Concat(keys, others))
+}
+
+// declaredName returns the name by which the user refers to a table or a file.
+func (u Use) declaredName() string { return cmp.Or(strings.ToLower(u.Table), path.Base(u.File)) }
 
 // replaceFurtherKeys replaces each key of [Observed.With] by its lock, because a user may name any part of a lock.
 func (p *Profile) replaceFurtherKeys(keys map[trace.Location]bool) {

@@ -123,6 +123,7 @@ const (
 	CrashAfterLine   judge.Reason = "crash-after-line"
 	SameCause        judge.Reason = "same-cause"
 	SingleFaults     judge.Reason = "single-faults"
+	UnusedPattern    judge.Reason = "unused-pattern"
 )
 
 const (
@@ -181,7 +182,8 @@ var wording = map[judge.Reason]string{
 	UnclearKey: "holders write %s only together with their lock, so it may be their work or a part of the lock. " +
 		"If it is data, name it with --data-key. Or state what must hold with --check",
 	UnexplainedLock: "the workers keep each other out with %s, but holdfast cannot tell who holds that lock, or for " +
-		"how long. To test it as data, without the faults that outlast a lease, name it with --data-key",
+		"how long. If it is a key of Redis, name it with --lock-key. To test it as data, without the faults that " +
+		"outlast a lease, name it with --data-key",
 	NoFaults: "no fault was injected, because the first workers made no request before they ended. " +
 		"If --for is set, make it longer",
 	FaultsMissed: "%d of %d faults were never injected, because the workers did not make the requests " +
@@ -247,6 +249,7 @@ var wording = map[judge.Reason]string{
 	CrashAfterLine:   "a crash between a printed line and the next write: only that write's loss is tried",
 	SameCause:        "a second bug with the cause of a known one: the baseline accepts that too",
 	SingleFaults:     "most pairs of faults: --faults 2 tries a sample",
+	UnusedPattern:    "what %s %s is meant to name: it matches nothing that the workers use without a fault",
 
 	FailsWithoutFault: "faults: none was injected, because the %s breaks without one. Fix that first",
 	NoInvariant: "whether the data stays correct: only the locking was judged, " +

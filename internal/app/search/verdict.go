@@ -130,13 +130,13 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 	case e.whyUnproven().isSet():
 		return e.whyUnproven()
 	case len(p.profile.Unclear) > 0 && (p.Serial || (p.unchecked && p.profile.HasProvenLock())):
-		return because(UnclearKey, strings.Join(p.profile.Unclear, ", "))
+		return because(UnclearKey, listNames(p.profile.Unclear))
 	case e.doubt.code == UncomparedData: // without the comparison, nothing shows whether the workers compete
 		return e.doubt
 	case len(p.LockKeys) > 0 && len(p.profile.Locks) == 0:
 		return because(LockKeyUnmatched)
 	case len(p.learner.UnexplainedLocks()) > 0:
-		return because(UnexplainedLock, strings.Join(p.learner.UnexplainedLocks(), ", "))
+		return because(UnexplainedLock, listNames(p.learner.UnexplainedLocks()))
 	case lacksLock && p.wroteKeys:
 		return because(UnrecognizedLock)
 	case lacksLock:
@@ -159,4 +159,13 @@ func whyUnknown(p *program, e *evidence, b *budget, found *findings) reason {
 		return because(FaultsMissed, e.coverage.Missed, planned)
 	}
 	return reason{}
+}
+
+// listNames lists keys, tables or files on one line, because a report prints only the first line of a reason.
+func listNames(names []string) string {
+	var shown []string
+	for _, name := range names {
+		shown = append(shown, format.Shorten(format.OneLine(name), format.RequestLength))
+	}
+	return strings.Join(shown, ", ")
 }
