@@ -327,6 +327,9 @@ type Server struct {
 	// Expiring has the fields of a hash whose TTL is PTTL, each quoted, if that is not the TTL of the key itself.
 	// It is never stored either.
 	Expiring string `json:"-"`
+	// ScriptFields has the fields of a hash that a script has named, each quoted, if the world was asked for
+	// contents. It is never stored either.
+	ScriptFields string `json:"-"`
 }
 
 // Pseudo commands of the server trace.

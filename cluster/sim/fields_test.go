@@ -112,3 +112,23 @@ func TestWaitAOFCountsTheDisksOfReplicas(t *testing.T) {
 		s.expect(rdb, "WAITAOF 1 2 2000", "[1 2]")
 	})
 }
+
+func TestTheTraceHasTheFieldsOfAScript(t *testing.T) {
+	cfg := single(1)
+	cfg.Contents = true
+	inTracedWorld(t, cfg, func(s testWorld) {
+		rdb := s.redis("c1", "n1")
+		defer rdb.Close()
+		const script = `redis.call('hget',KEYS[1],'until');redis.call('hset',KEYS[1],'owner','a');` +
+			`return(redis.call('hset',KEYS[2],'attempts',1))`
+		s.expect(rdb, "EVAL "+script+" 2 lock other", "1")
+		s.expect(rdb, "HSET lock state packed", "1")
+		var got []string
+		for _, ev := range *s.events {
+			got = append(got, ev.ScriptFields)
+		}
+		if want := []string{`"until""owner"`, ""}; !slices.Equal(got, want) {
+			t.Errorf("the fields are %q, want %q", got, want)
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/cluster"
 	"github.com/holdfast-io/holdfast/history"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 	"github.com/holdfast-io/holdfast/internal/servers/resp"
 )
 
@@ -31,7 +32,8 @@ func (n *node) traceCalled(s *nodeSession, name string, args []string, reply []b
 		ev.Cmd, ev.Client, ev.Reply, ev.Compares = name, s.client, resp.Summary(reply), compares
 		n.trace = append(n.trace, event{ev, s.by})
 	}
-	if !strings.HasPrefix(name, "EVAL") {
+	isScript := strings.HasPrefix(name, "EVAL")
+	if !isScript {
 		n.calls = append(n.calls[:0], args)
 	}
 	for _, id := range distinct(n.called) {
@@ -43,7 +45,11 @@ func (n *node) traceCalled(s *nodeSession, name string, args []string, reply []b
 				add(ev)
 			}
 		case n.world.traced(id.name):
-			add(n.describe(s.client, id.name))
+			ev := n.describe(s.client, id.name)
+			if isScript && n.world.cfg.Contents {
+				ev.ScriptFields = hashfields.Join(hashfields.Named(id.name, n.calls))
+			}
+			add(ev)
 		default:
 			n.world.untraced(s.client, id.name)
 		}

@@ -49,7 +49,7 @@ func (n *node) describePart(client string, p hashfields.Part, whole hashfields.H
 	w, now := n.world, n.clock.now(time.Now())
 	ev := history.Server{
 		Node: n.name, Clock: now.Sub(w.start).Nanoseconds(), Key: w.keyNames.Of(n.db.number, p.Name),
-		PTTL: p.PTTL(now.UnixMilli()), Expiring: hashfields.JoinExpiring(p.Expiring),
+		PTTL: p.PTTL(now.UnixMilli()), Expiring: hashfields.Join(p.Expiring),
 	}
 	if len(p.Values) == 0 {
 		return ev

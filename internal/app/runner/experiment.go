@@ -96,7 +96,7 @@ func (r *run) spareKeys(event int, request []byte) []byte {
 
 // isDeletedBy reports whether commands that name a key may delete the part of it that expires.
 func (k *expiringKey) isDeletedBy(commands [][]string) bool {
-	fields := hashfields.SplitExpiring(k.fields)
+	fields := hashfields.Split(k.fields)
 	return fields == nil || slices.ContainsFunc(commands, func(words []string) bool {
 		namesField := slices.ContainsFunc(fields, func(field string) bool { return slices.Contains(words, field) })
 		return slices.Contains(words, k.name) && (namesField || wire.RedisVerb(words[0]).Has(trace.Delete))

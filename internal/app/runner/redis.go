@@ -61,6 +61,9 @@ func (r *run) addAccess(server string, s *history.Server) {
 	if s.Compares {
 		a.Verb |= trace.Compare
 	}
+	for _, field := range hashfields.Split(s.ScriptFields) {
+		a.ScriptFields = append(a.ScriptFields, trace.HashOf(field))
+	}
 	// If fields of a hash have expired, others may be left. Redis notices an expiry only at the next request.
 	if a.Verb.Has(trace.Expired) && s.PTTL == trace.Missing {
 		a.At, a.PTTL = min(a.At, cmp.Or(r.deadlines[a.Location], a.At)), trace.Missing

@@ -44,7 +44,7 @@ type expiryID struct {
 // renewal returns the command that gives a key its TTL again.
 func (k expiringKey) renewal() []string {
 	ttl := fmt.Sprint(k.ttl.Milliseconds())
-	if fields := hashfields.SplitExpiring(k.fields); fields != nil {
+	if fields := hashfields.Split(k.fields); fields != nil {
 		return append([]string{"HPEXPIRE", k.name, ttl, "FIELDS", strconv.Itoa(len(fields))}, fields...)
 	}
 	return []string{"PEXPIRE", k.name, ttl}

@@ -71,6 +71,8 @@ type Access struct {
 	Tokens []string `json:",omitempty"`
 	// Fields identify the fields of a hash that the command names. Without any, it may use the whole key.
 	Fields []Hash `json:",omitempty"`
+	// ScriptFields identify the fields that a script has named in its commands. Only a simulated server reports them.
+	ScriptFields []Hash `json:",omitempty"`
 	// PTTL is the key's remaining time in milliseconds afterwards, or [Persistent] or [Missing].
 	PTTL int64
 	// Changed is true if the command has changed the values or scores in a small key.

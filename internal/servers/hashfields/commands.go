@@ -47,6 +47,16 @@ func Parse(name string, args []string) (c Call) {
 	return c
 }
 
+// Named returns the fields of a hash that some commands name.
+func Named(key string, commands [][]string) (fields []string) {
+	for _, args := range commands {
+		if len(args) > 1 && args[1] == key {
+			fields = append(fields, Parse(strings.ToUpper(args[0]), args).Fields...)
+		}
+	}
+	return fields
+}
+
 // counted separates the list after "FIELDS numfields" from the other arguments.
 func counted(args []string, step int) (list, others []string) {
 	if step == 0 {

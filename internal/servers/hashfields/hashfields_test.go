@@ -85,7 +85,7 @@ func FuzzParse(f *testing.F) {
 		if len(c.Fields)+len(c.Values)+len(c.Options) > len(args) {
 			t.Errorf("%q has %+v", args, c)
 		}
-		if got := SplitExpiring(JoinExpiring(c.Fields)); !slices.Equal(got, c.Fields) {
+		if got := Split(Join(c.Fields)); !slices.Equal(got, c.Fields) {
 			t.Errorf("%q became %q", c.Fields, got)
 		}
 	})

@@ -56,16 +56,16 @@ func (u *use) add(name string, c Call) {
 	}
 }
 
-// JoinExpiring returns the value of history.Server.Expiring for these fields.
-func JoinExpiring(fields []string) (joined string) {
+// Join returns some fields in the form of history.Server.Expiring.
+func Join(fields []string) (joined string) {
 	for _, field := range fields {
 		joined += strconv.Quote(field)
 	}
 	return joined
 }
 
-// SplitExpiring is the inverse of [JoinExpiring].
-func SplitExpiring(joined string) (fields []string) {
+// Split is the inverse of [Join].
+func Split(joined string) (fields []string) {
 	for {
 		quoted, err := strconv.QuotedPrefix(joined)
 		if err != nil {

@@ -44,7 +44,7 @@ func (n *Node) emitParts(ev history.Server, at time.Time, id keyspace.ID, k *key
 func (t *Trace) describePart(ev history.Server, at time.Time, p hashfields.Part, whole hashfields.Hash) history.Server {
 	id := keyspace.ID{DB: whole.DB, Name: p.Name}
 	ev.Key, ev.PTTL = t.keyNames.Of(id.DB, id.Name), p.PTTL(at.UnixMilli())
-	ev.Expiring = hashfields.JoinExpiring(p.Expiring)
+	ev.Expiring = hashfields.Join(p.Expiring)
 	if len(p.Values) == 0 {
 		return ev
 	}

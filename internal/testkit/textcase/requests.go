@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/servers/hashfields"
 )
 
 const (
@@ -177,7 +178,9 @@ func (r *reader) execute(s step, x exchange) error {
 	changes := r.keys.executeExchange(at, s, x)
 	r.SetTime(at)
 	for _, c := range changes {
-		r.Access(c.server, c.report(at, s.worker))
+		report := c.report(at, s.worker)
+		report.ScriptFields = hashfields.Join(strings.Fields(strings.ReplaceAll(s.attributes["fields"], ",", " ")))
+		r.Access(c.server, report)
 	}
 	isAssumedSet := len(s.effects) == 0 && len(commands) == 1 && len(changes) == 1 && commands[0][0] == "SET"
 	if isAssumedSet && x.reply == "OK" && changes[0].tokens != valueOfSet(commands[0]) {

@@ -43,7 +43,9 @@ var (
 	columnGap    = regexp.MustCompile(`  +`)
 	sourceLine   = regexp.MustCompile(`^[^=]+:\d+$`)
 
-	attributeNames = []string{"answered", "checked", "conn", "issued", "server", "stub", "thread", "transaction", "with"}
+	attributeNames = []string{
+		"answered", "checked", "conn", "fields", "issued", "server", "stub", "thread", "transaction", "with",
+	}
 )
 
 // parseSections splits a text at the lines that begin with "--". The first section has no name.
