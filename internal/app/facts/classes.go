@@ -66,7 +66,11 @@ func (f *Facts) classify(u *Use) {
 // isLock reports whether the object of a use has the lock that its request touches. A statement of a holder that
 // changes other tables does not count as touching its claim; see [Facts.addClaimRequest].
 func (f *Facts) isLock(u *Use) bool {
-	return u.Access == nil || f.lockKeys[u.Location] || f.LockAt(u.Event).Pattern == memberKey(u.Key, "").Pattern
+	if u.Access == nil {
+		return true
+	}
+	isKey := f.lockKeys[u.Location] && !f.Profile.isDataField(u.Access)
+	return isKey || f.LockAt(u.Event).Pattern == memberKey(u.Key, "").Pattern
 }
 
 // asksForLock reports whether a request with a lock is an attempt to get it, and not the request of a holder.

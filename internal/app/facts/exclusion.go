@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -41,6 +39,8 @@ type exclusion struct {
 	held time.Duration
 	// requests has the requests that use the object, and whether they change it.
 	requests map[*trace.Event]bool
+	// data has the fields of a hash whose uses are left out.
+	data Fields
 }
 
 func (x *exclusion) isLock() bool { return x.refuses && (x.renews || len(x.releases()) > 0) }
@@ -55,13 +55,17 @@ func signatures(t *trace.Trace, u Use) []trace.Hash {
 	if u.Access == nil {
 		return []trace.Hash{request, request}
 	}
-	isAhead := t.TimeOf(trace.Value{Time: u.Time}) > u.At+trace.BriefPause
-	lease := trace.HashOf(fmt.Sprint(u.Exists(), u.PTTL > 0, u.Time != 0, isAhead))
+	lease := trace.HashOf(fmt.Sprint(u.Exists(), u.PTTL > 0, u.Time != 0, storesDeadline(t, u)))
 	state := u.State
 	if state == 0 && u.Exists() { // the server has not reported the contents
 		state = request
 	}
 	return []trace.Hash{request + lease, state + lease}
+}
+
+// storesDeadline reports whether the use of a key stores a time that lies ahead.
+func storesDeadline(t *trace.Trace, u Use) bool {
+	return t.TimeOf(trace.Value{Time: u.Time}) > u.At+trace.BriefPause
 }
 
 // leavesRecord reports whether a change leaves more in its key than the tokens of other holders.
@@ -78,10 +82,13 @@ func (u Use) changes() bool {
 	return u.changesKey()
 }
 
-// onlyCounts reports whether a use changes a counter that is taken before and after it. A rival may do that while it is
-// refused, as with an INCR that returns 2.
-func (u Use) onlyCounts() bool {
-	return u.Access != nil && u.Verb.Has(trace.Increment|trace.Decrement) && !u.wasEmpty && !u.Zero
+// staysTaken reports whether a use changes a counter or a file that is taken before and after it. A rival may do that
+// while it is refused, as with an INCR that returns 2. The trace does not show that a file's exclusive creation fails.
+func (u Use) staysTaken() bool {
+	if u.Access == nil {
+		return u.rewrites
+	}
+	return u.Verb.Has(trace.Increment|trace.Decrement) && !u.wasEmpty && !u.Zero
 }
 
 // mayRenew reports whether a change may have begun a new lease.
@@ -92,10 +99,14 @@ func (u Use) isTaken() bool { return u.Access != nil && u.Verb.Has(trace.Take) }
 
 // learnExclusions returns what the runs show about each object, by its pattern.
 func learnExclusions(runs []*trace.Trace) map[string]*exclusion {
-	all := map[string]*exclusion{}
+	all, data := map[string]*exclusion{}, learnDataFields(runs)
 	for _, t := range runs {
-		isOfWorker := func(u Use) bool { return t.Events[u.Event].Worker <= t.Workers && !u.object().Key.IsZero() }
-		for _, uses := range lists.Groups(lists.Filter(usesOf(t), isOfWorker), Use.object) {
+		withdrawn := withdrawnRequests(t)
+		mayUseLock := func(u Use) bool {
+			isData := u.Access != nil && data[u.Key.Pattern].includes(u.Access)
+			return t.Events[u.Event].Worker <= t.Workers && !u.object().Key.IsZero() && !isData
+		}
+		for _, uses := range lists.Groups(lists.Filter(usesOf(t), mayUseLock), Use.object) {
 			first := slices.IndexFunc(uses, Use.changes)
 			if first < 0 || slices.ContainsFunc(uses, Use.isTaken) {
 				continue
@@ -103,14 +114,14 @@ func learnExclusions(runs []*trace.Trace) map[string]*exclusion {
 			pattern := uses[0].object().Key.Pattern
 			if all[pattern] == nil {
 				all[pattern] = &exclusion{isFree: map[trace.Hash]bool{}, requests: map[*trace.Event]bool{}}
-				all[pattern].first = uses[first]
+				all[pattern].first, all[pattern].data = uses[first], data[pattern]
 			}
 			x := all[pattern]
 			for _, u := range uses {
 				request := &t.Events[u.Event]
 				x.requests[request] = x.requests[request] || u.changes()
 			}
-			x.add(newContest(t, uses, x.isFree))
+			x.add(newContest(t, uses, x.isFree, withdrawn))
 		}
 	}
 	return all
@@ -153,20 +164,21 @@ type contest struct {
 	// acquiring has the form of each worker's first change.
 	acquiring      map[trace.Hash]bool
 	beginsWithRead bool
-	// admitsByCount is true if an attempt that only counts has led to the work.
-	admitsByCount bool
+	// admitsWhileTaken is true if an attempt for which [Use.staysTaken] holds has led to the work.
+	admitsWhileTaken bool
 }
 
 // newContest needs the releases that earlier runs have shown, because a worker may begin with one by mistake.
-func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool) *contest {
-	if uses[0].wasEmpty {
-		passesOn := func(u Use) bool { return u.changes() && !u.onlyCounts() }
-		if c := contestOf(t, uses, isFree, passesOn); !c.admitsByCount {
+func newContest(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool, withdrawn map[int]bool) *contest {
+	lasts := func(u Use) bool { return u.changes() && !withdrawn[u.Event] }
+	if uses[0].wasEmpty || uses[0].File != "" {
+		passesOn := func(u Use) bool { return lasts(u) && !u.staysTaken() }
+		if c := contestOf(t, uses, isFree, passesOn); !c.admitsWhileTaken {
 			return c
 		}
 	}
 	// Each step matters in a counter that the setup has filled, as a stock, or that admits several workers at once.
-	return contestOf(t, uses, isFree, Use.changes)
+	return contestOf(t, uses, isFree, lasts)
 }
 
 func contestOf(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool, changes func(Use) bool) *contest {
@@ -204,8 +216,8 @@ func contestOf(t *trace.Trace, uses []Use, isFree map[trace.Hash]bool, changes f
 		case len(work) == 0 || !isAttempt || isGranted:
 		case !c.goesOnTo(work, u.Event):
 			c.refusals = append(c.refusals, u)
-		case u.onlyCounts():
-			c.admitsByCount = true
+		case u.staysTaken():
+			c.admitsWhileTaken = true
 		}
 	}
 	slices.SortStableFunc(c.refusals, Use.order)
@@ -329,6 +341,8 @@ type Observed struct {
 	Acquires, Releases []trace.Hash
 	// With has the patterns of the keys that change only with this one, as an owner does with its deadline.
 	With []string `json:",omitempty"`
+	// Data has the fields that are no part of the lock, if the key is a hash.
+	Data Fields `json:",omitempty"`
 }
 
 // observedLocks returns the keys that keep rivals out, by their pattern. Of several keys that change together it takes
@@ -343,7 +357,7 @@ func observedLocks(all map[string]*exclusion) map[string]Observed {
 		if !x.isLock() || isTaken[pattern] {
 			continue
 		}
-		var lock Observed
+		lock := Observed{Data: x.data}
 		if !x.isShared {
 			lock.Acquires = x.acquires
 			if x.leavesRecord {
@@ -390,19 +404,4 @@ func (l *Learner) UncontestedHold() (shortest time.Duration) {
 		}
 	}
 	return shortest
-}
-
-// UnexplainedLocks names the tables and files that keep rivals out, if the program has no recognized lock.
-func (l *Learner) UnexplainedLocks() (names []string) {
-	if l.profile.HasLikelyLock() || l.UsesDatabaseLock() {
-		return nil
-	}
-	isData := matcherOf(l.profile.DataKeys)
-	for _, x := range l.exclusions {
-		name := cmp.Or(strings.ToLower(x.first.Table), path.Base(x.first.File))
-		if x.first.Access == nil && x.isLock() && !isData(name) {
-			names = append(names, name)
-		}
-	}
-	return slices.Sorted(slices.Values(names))
 }

@@ -43,6 +43,8 @@ type Facts struct {
 	// lockKeys has the keys of Redis that are locks.
 	lockKeys map[trace.Location]bool
 
+	// withdrawn has the [withdrawnRequests].
+	withdrawn map[int]bool
 	// stored is nil if the facts have no lock of a database.
 	stored *Facts
 	// all is set by [Facts.Focused], and assumed by [Facts.Assuming].

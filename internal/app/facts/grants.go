@@ -17,7 +17,7 @@ type keyState struct {
 	isReleased bool
 	// previous is the last access so far.
 	previous *trace.Access
-	// unowned are the tokens that the setup has left in the key.
+	// unowned are the tokens that stand for no holder: those of the setup, of data, and of withdrawn attempts.
 	unowned []string
 }
 
@@ -25,6 +25,7 @@ type keyState struct {
 // each server separately; [Facts.joinQuorums] combines the servers.
 func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts {
 	f := &Facts{Trace: t, Profile: p, locks: map[int]trace.Key{}, together: map[int][]trace.Key{}, lockKeys: keys}
+	f.withdrawn = withdrawnRequests(t)
 	states := map[trace.Location]*keyState{}
 	for i := range t.Accesses {
 		a := &t.Accesses[i]
@@ -35,6 +36,15 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 			states[a.Location] = &keyState{previous: &trace.Access{PTTL: trace.Missing}}
 		}
 		state := states[a.Location]
+		isData := p.isDataField(a)
+		if isData || f.withdrawn[a.Event] {
+			removed, added := difference(state.previous.Tokens, a.Tokens)
+			state.unowned = slices.Concat(without(state.unowned, removed), added)
+		}
+		if isData {
+			state.previous, state.isReleased = a, len(state.holds) == 0
+			continue
+		}
 		worker := 0
 		if a.ByWorker() {
 			worker = t.Events[a.Event].Worker
@@ -60,7 +70,7 @@ func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
 	u := Use{Event: a.Event, Access: a, before: s.previous, wasEmpty: len(s.holds) == 0}
 	lock := f.Profile.Observed[a.Key.Pattern]
 	s.previous = a
-	if !u.changesKey() {
+	if !u.changesKey() || f.withdrawn[a.Event] {
 		return false
 	}
 	s.isReleased = false
@@ -71,7 +81,7 @@ func (s *keyState) observe(f *Facts, a *trace.Access) (isReplaced bool) {
 	s.isReleased = u.Exists() && (slices.Contains(lock.Releases, all[0]) || slices.Contains(lock.Releases, all[1]))
 	// A late holder may acquire the key again, but not by deleting it.
 	isHolder := func(h *Hold) bool { return h.Worker == f.workerOf(u) && (!h.isOverdue(a.At) || !u.Exists()) }
-	mayReplace := slices.Equal(a.Tokens, u.before.Tokens) && !u.onlyCounts()
+	mayReplace := slices.Equal(a.Tokens, u.before.Tokens) && !u.staysTaken()
 	return mayReplace && slices.Contains(lock.Acquires, all[0]) && !slices.ContainsFunc(s.holds, isHolder)
 }
 
@@ -111,13 +121,17 @@ func (s *keyState) holderTokens(a *trace.Access) []string {
 	return owned
 }
 
-// without returns the tokens that are not among some others.
+// without returns the tokens that are not among some others. Each of the others stands for one occurrence, because a
+// hash may have a token both in its lock and in its data.
 func without(tokens, others []string) []string {
-	isOther := make(map[string]bool, len(others))
+	counts := make(map[string]int, len(others))
 	for _, token := range others {
-		isOther[token] = true
+		counts[token]++
 	}
-	return lists.Filter(tokens, func(token string) bool { return !isOther[token] })
+	return lists.Filter(tokens, func(token string) bool {
+		counts[token]--
+		return counts[token] < 0
+	})
 }
 
 // difference returns the tokens that only one of two lists has.

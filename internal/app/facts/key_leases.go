@@ -195,7 +195,7 @@ func (f *Facts) observeExpiry(h *Hold, a *trace.Access, worker int) {
 	}
 	hasLease := h.IsPassive || (h.TTL > 0 && !h.Persists && h.Token != "")
 	switch {
-	case worker == h.Worker || !hasLease:
+	case worker == h.Worker || !hasLease || f.withdrawn[a.Event]:
 	case gain > trace.BriefPause/2 && (isPlain || f.renewsLostLease(a.Event, h)):
 		h.ExtendedBy = append(h.ExtendedBy, a.Event)
 	case gain < -trace.BriefPause && isPlain:

@@ -16,6 +16,8 @@ type Use struct {
 	before *trace.Access
 	// wasEmpty is true if the key had no count before: it was missing or 0, or a worker had overwritten it.
 	wasEmpty bool
+	// rewrites is true for a write of a file that a worker has written before, and that nobody has removed since.
+	rewrites bool
 	// Table and File are empty for any other object.
 	Table, File string
 	// Reads and Writes are both false if the effect is not known, as for a script that leaves a key as it was.
@@ -123,6 +125,7 @@ func usesOfKeys(t *trace.Trace) (all []Use) {
 
 // usesOfFilesAndCalls leaves out the file read that SQLite makes at the start of a write.
 func (f *Facts) usesOfFilesAndCalls() (all []Use) {
+	exists := map[string]bool{}
 	for i, e := range f.All() {
 		switch {
 		case e.Kind.IsCall():
@@ -131,7 +134,8 @@ func (f *Facts) usesOfFilesAndCalls() (all []Use) {
 			for _, name := range f.FilesOf(i) {
 				u := Use{Event: i, File: name, Reads: e.Does(trace.Read), Writes: e.Does(trace.Overwrite), Commit: -1}
 				if u.Writes && !f.isRolledBack(i) {
-					u.Commit = i
+					remains := !e.Does(trace.Directory)
+					u.Commit, u.rewrites, exists[name] = i, exists[name] && remains, remains
 				}
 				all = append(all, u)
 			}

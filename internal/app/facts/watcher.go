@@ -33,7 +33,8 @@ func (p *Profile) ForRuns() *Profile {
 	q.Observed = map[string]Observed{}
 	for pattern, observed := range p.Observed {
 		lock, isLock := p.Locks[pattern]
-		isPlain := lock.Conditional && len(observed.Releases)+len(observed.With) == 0 // its requests show its holds
+		// The requests of a plain lock show its holds.
+		isPlain := lock.Conditional && len(observed.Releases)+len(observed.With)+len(observed.Data) == 0
 		if isLock && !isPlain {
 			q.Observed[pattern] = observed
 		}
