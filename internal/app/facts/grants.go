@@ -17,7 +17,8 @@ type keyState struct {
 	isReleased bool
 	// previous is the last access so far.
 	previous *trace.Access
-	// unowned are the tokens that stand for no holder: those of the setup, of data, and of withdrawn attempts.
+	// unowned are the tokens that stand for no holder: those of the setup, of data, of withdrawn attempts, and
+	// of former holders.
 	unowned []string
 }
 
@@ -37,10 +38,7 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 		}
 		state := states[a.Location]
 		isData := p.isDataField(a)
-		if isData || f.withdrawn[a.Event] {
-			removed, added := difference(state.previous.Tokens, a.Tokens)
-			state.unowned = slices.Concat(without(state.unowned, removed), added)
-		}
+		state.updateUnowned(a, isData || f.withdrawn[a.Event])
 		if isData {
 			state.previous, state.isReleased = a, len(state.holds) == 0
 			continue
@@ -62,6 +60,18 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 	f.addFurtherKeys()
 	f.expireAbandoned()
 	return f
+}
+
+// updateUnowned notes the tokens that an access adds without acquiring the lock, if addsNoHolder is true. A token whose
+// count is 0 does not pass to the worker that adds another one.
+func (s *keyState) updateUnowned(a *trace.Access, addsNoHolder bool) {
+	removed, added := difference(s.previous.Tokens, a.Tokens)
+	if s.isZero && len(added) > 0 {
+		s.unowned = s.previous.Tokens
+	}
+	if addsNoHolder {
+		s.unowned = slices.Concat(without(s.unowned, removed), added)
+	}
 }
 
 // observe applies what [Profile.Observed] knows about an access. It reports whether a worker has taken the key from its

@@ -64,7 +64,7 @@ type effect struct {
 
 const noEffect = "nothing"
 
-var effectColumn = regexp.MustCompile(`^=> (.+?)(?: (gone|exists|zero|= \S+))?(?: for (\d\S*))?(?: by ([A-Z]+))?$`)
+var effectColumn = regexp.MustCompile(`^=> (.+?)(?: (gone|exists|zero(?: t\d+)?|= \S+))?(?: for (\d\S*))?(?: by ([A-Z]+))?$`)
 
 func parseEffect(column string) (e effect, err error) {
 	m := effectColumn.FindStringSubmatch(column) // any text after the arrow is at least a name
@@ -80,8 +80,8 @@ func (e effect) applyTo(k key, at time.Duration) key {
 	switch tokens, hasTokens := strings.CutPrefix(e.state, "= "); {
 	case e.state == "gone":
 		return key{}
-	case e.state == "zero":
-		k = key{exists: true, count: "0"}
+	case strings.HasPrefix(e.state, "zero"):
+		k = key{exists: true, count: "0", tokens: strings.TrimSpace(strings.TrimPrefix(e.state, "zero"))}
 	case e.state == "exists":
 		k = key{exists: true}
 	case hasTokens:
