@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/format"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/lists"
 )
 
 // runProperties are the fields of a trace that its steps do not show.
@@ -273,7 +274,7 @@ func (w *writer) request(index int) {
 	thread := w.label(fmt.Sprint("threads of ", e.Worker), e.Thread)
 	switch e.Kind {
 	case trace.Redis:
-		more = append(w.effects(index, what), more...)
+		more = slices.Concat(w.effects(index, what), w.scriptFields(index), more)
 	case trace.Postgres:
 		what = "sql " + what
 	default:
@@ -309,6 +310,35 @@ func (w *writer) sqlAttributes(e *trace.Event, thread int) (attributes []string)
 	}
 	w.inTransaction[e.Connection] = e.InTransaction
 	return attributes
+}
+
+// scriptFields returns the column with the fields that a script names, if it names any.
+func (w *writer) scriptFields(index int) []string {
+	var names []string
+	for _, a := range w.accesses[index] {
+		for _, field := range a.ScriptFields {
+			names = lists.AppendNew(names, w.fieldName(field))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"fields=" + strings.Join(names, ",")}
+}
+
+// fieldName returns the word with which a plain command names a field, or else invents one. A trace has only its hash.
+func (w *writer) fieldName(field trace.Hash) string {
+	for _, a := range w.Accesses {
+		if !slices.Contains(a.Fields, field) {
+			continue
+		}
+		for word := range strings.FieldsSeq(w.Events[a.Event].Shown) {
+			if word = strings.TrimSuffix(word, ";"); trace.HashOf(word) == field {
+				return word
+			}
+		}
+	}
+	return fmt.Sprintf("f%04x", uint16(field))
 }
 
 // effects returns the columns that state the accesses of a request, unless a reader would assume them.
