@@ -65,11 +65,11 @@ func findGrants(t *trace.Trace, p *Profile, keys map[trace.Location]bool) *Facts
 // updateUnowned notes the tokens that an access adds without acquiring the lock, if addsNoHolder is true. A token whose
 // count is 0 does not pass to the worker that adds another one.
 func (s *keyState) updateUnowned(a *trace.Access, addsNoHolder bool) {
-	removed, added := difference(s.previous.Tokens, a.Tokens)
-	if s.isZero && len(added) > 0 {
+	if s.isZero && len(without(a.Tokens, s.previous.Tokens)) > 0 {
 		s.unowned = s.previous.Tokens
 	}
 	if addsNoHolder {
+		removed, added := difference(s.previous.Tokens, a.Tokens)
 		s.unowned = slices.Concat(without(s.unowned, removed), added)
 	}
 }

@@ -45,6 +45,9 @@ func matcherOf(patterns []string) func(name string) bool {
 
 // UnusedPatterns returns the user's patterns of locks and of data that match nothing in the runs without faults.
 func (l *Learner) UnusedPatterns() (locks, data []string) {
+	if len(l.profile.Declared)+len(l.profile.DataKeys) == 0 {
+		return nil, nil
+	}
 	var keys, others []string
 	for _, t := range l.runs {
 		for _, u := range usesOf(t) {

@@ -64,7 +64,8 @@ type effect struct {
 
 const noEffect = "nothing"
 
-var effectColumn = regexp.MustCompile(`^=> (.+?)(?: (gone|exists|zero(?: t\d+)?|= \S+))?(?: for (\d\S*))?(?: by ([A-Z]+))?$`)
+var effectColumn = regexp.MustCompile(
+	`^=> (.+?)(?: (gone|exists|zero(?: t\d+)?|= \S+))?(?: for (\d\S*))?(?: by ([A-Z]+))?$`)
 
 func parseEffect(column string) (e effect, err error) {
 	m := effectColumn.FindStringSubmatch(column) // any text after the arrow is at least a name
