@@ -50,8 +50,8 @@ wheel_platform() {
 	case $1 in
 	linux_amd64) echo manylinux2014_x86_64 ;;
 	linux_arm64) echo manylinux2014_aarch64 ;;
-	darwin_amd64) echo macosx_12_0_x86_64 ;;
-	darwin_arm64) echo macosx_12_0_arm64 ;;
+	darwin_amd64) echo macosx_13_0_x86_64 ;;
+	darwin_arm64) echo macosx_13_0_arm64 ;;
 	windows_amd64) echo win_amd64 ;;
 	windows_arm64) echo win_arm64 ;;
 	*) echo "build-packages: there is no wheel for $1" >&2 && return 1 ;;

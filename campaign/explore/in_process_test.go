@@ -23,8 +23,7 @@ func TestAPanicNamesItsPlan(t *testing.T) {
 	if err == nil || !strings.Contains(string(out), "panic: ") {
 		t.Fatalf("no panic: %v\n%s", err, out)
 	}
-	// Go 1.27 prints the name of a label without quotes.
-	if !strings.Contains(strings.ReplaceAll(string(out), `"holdfast":`, "holdfast:"), `holdfast: "error replies (OOM) at SET 1 from c1 to n1"`) {
+	if !strings.Contains(string(out), `holdfast: "error replies (OOM) at SET 1 from c1 to n1"`) {
 		t.Errorf("the plan is not named:\n%s", out)
 	}
 }

@@ -90,16 +90,15 @@ func (n *node) overrideMiniredis(peer *replyWriter, name string, args []string) 
 			return true
 		case name == "INCRBYFLOAT":
 			value, found, _ := n.load(peer, args[1])
-			_, ok := float(value)
-			if by, okBy := float(args[2]); okBy && (ok || !found) && (math.IsInf(by, 0) || math.IsNaN(by)) {
-				problem = "ERR increment would produce NaN or Infinity"
+			if _, ok := float(value); found && !ok { // Redis checks the value before the increment
+				problem = "ERR value is not a valid float"
 			}
 		}
 	case "LPOP", "RPOP", "SPOP", "ZPOPMIN", "ZPOPMAX":
 		if len(args) < 3 {
 			return false
 		}
-		count, ok := positive(args[2])
+		_, ok := positive(args[2])
 		switch {
 		case len(args) > 3 && name[1:] == "POP" && name != "SPOP":
 			problem = wrongArity(name)
@@ -107,13 +106,6 @@ func (n *node) overrideMiniredis(peer *replyWriter, name string, args []string) 
 			problem = errSyntax
 		case !ok:
 			problem = errPositive
-		case count == 0 && name[0] == 'Z' && (kind == "" || kind == "zset"):
-			peer.WriteLen(0)
-			return true
-		}
-	case "LMOVE":
-		if !isSide(args[3]) || !isSide(args[4]) {
-			problem = errSyntax
 		}
 	case "HINCRBYFLOAT":
 		problem = n.hashIncrError(args[1], args[2], args[3])
@@ -122,12 +114,6 @@ func (n *node) overrideMiniredis(peer *replyWriter, name string, args []string) 
 		end, okEnd := integer(args[3])
 		if ok && okEnd && start < 0 && end < 0 && start > end && (kind == "" || kind == "string") {
 			peer.WriteBulk("")
-			return true
-		}
-	case "SETRANGE":
-		if _, ok := positive(args[2]); ok && args[3] == "" && (kind == "" || kind == "string") {
-			value, _, _ := n.load(peer, args[1])
-			peer.WriteInt(len(value))
 			return true
 		}
 	case "SINTERCARD":

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -130,14 +129,6 @@ func (n *node) zset(peer *replyWriter, name string, args []string) {
 		fail(peer, problem)
 		return
 	}
-	if n.incrYieldsNaN(name, strict) {
-		fail(peer, "ERR resulting score is not a number (NaN)")
-		return
-	}
-	if n.failsGTOrLT(name, strict) {
-		peer.WriteNull()
-		return
-	}
 	if name == "ZMPOP" && peer.Resp3 {
 		n.inResp3(peer, strict)
 		return
@@ -157,36 +148,13 @@ func (n *node) zset(peer *replyWriter, name string, args []string) {
 	reply := n.scratch.Bytes()
 	// In RESP3 a member and its score are a pair; miniredis pairs some.
 	single := len(args) == 2 && strings.HasPrefix(name, "ZPOP") // without a count there is one member, and no pair
-	pairs := peer.Resp3 && every == 2 && !single && bytes.Contains(reply[:min(len(reply), 16)], []byte("\r\n$"))
+	_, elements, _ := bytes.Cut(reply, []byte("\r\n"))
+	isFlat := bytes.HasPrefix(elements, []byte("$"))
+	pairs := peer.Resp3 && every == 2 && !single && isFlat
 	if peer.Resp3 {
 		every = 0
 	}
 	peer.WriteRaw(longScores(reply, every, pairs))
-}
-
-// failsGTOrLT reports whether a ZADD INCR is rejected by its GT or LT option.
-func (n *node) failsGTOrLT(name string, args []string) bool {
-	at := len(args) - 2
-	if name != "ZADD" || !anyIs(args[:at], "INCR") {
-		return false
-	}
-	by, ok := float(args[at])
-	set, _ := n.db.SortedSet(args[1]) // nil if the key is not a sorted set
-	old, there := set[args[at+1]]
-	return ok && there && (anyIs(args[:at], "GT") && old+by <= old || anyIs(args[:at], "LT") && old+by >= old)
-}
-
-// incrYieldsNaN reports whether an increment would add infinity to its opposite.
-func (n *node) incrYieldsNaN(name string, args []string) bool {
-	at := len(args) - 2
-	if name == "ZINCRBY" {
-		at = 2
-	} else if name != "ZADD" || !anyIs(args[:at], "INCR") {
-		return false
-	}
-	by, err := strconv.ParseFloat(args[at], 64)
-	old, errOld := n.db.ZScore(args[1], args[at+1])
-	return err == nil && errOld == nil && math.IsNaN(by+old)
 }
 
 // answersScores reports whether the reply contains scores.

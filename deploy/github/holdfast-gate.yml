@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       # Run the built binary, because go run turns every failing exit code into 1.
       - run: go install github.com/holdfast-io/holdfast/cmd/holdfast@latest
       # Only the last job reports, so that findings are not reported twice.
@@ -54,7 +54,7 @@ jobs:
     steps:
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       - run: go install github.com/holdfast-io/holdfast/cmd/holdfast@latest
       - uses: actions/download-artifact@v7
         with:

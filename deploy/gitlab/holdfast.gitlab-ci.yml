@@ -2,7 +2,7 @@
 # (docs/how-to/your-own-lock.md). The merge request shows new and fixed findings by
 # comparing with the target branch, so the job runs there too.
 holdfast:
-  image: golang:1.26
+  image: golang:1.27
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH

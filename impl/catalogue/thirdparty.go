@@ -73,7 +73,7 @@ func redislocks() []Entry {
 	plain := Entry{
 		Name:      "redislock",
 		Tokens:    true,
-		About:     "bsm/redislock v0.9.4 with go-redis and no options, as in its README",
+		About:     "bsm/redislock v0.10.0 with go-redis and no options, as in its README",
 		New:       redislock.New,
 		KeyPrefix: "redislock:",
 		Abilities: []string{AbilityExtend, AbilityExtendFor},
@@ -88,24 +88,24 @@ func redislocks() []Entry {
 		),
 	}
 	retry := plain.Variant("redislock+retry", func(e *Entry) {
-		e.About = "bsm/redislock v0.9.4 with the retry strategy of its example: every 100 ms, up to three times"
+		e.About = "bsm/redislock v0.10.0 with the retry strategy of its example: every 100 ms, up to three times"
 		e.New, e.Retries = redislock.NewRetrying, true
 	})
 	token := plain.Variant("redislock+token", func(e *Entry) {
-		e.About = "bsm/redislock v0.9.4 with one token for all acquisitions of a client"
+		e.About = "bsm/redislock v0.10.0 with one token for all acquisitions of a client"
 		e.New, e.Tokens = redislock.NewWithToken, false
 		e.Promises.Reentrant = "with the token"
 		e.Weaknesses = append(e.Weaknesses,
 			"any caller with the token is granted the lock, so two threads of a client can both hold it (calm)")
 	})
 	workers := plain.Variant("redislock+worker-tokens", func(e *Entry) {
-		e.About = "bsm/redislock v0.9.4 with the tokens worker-1, worker-11 and so on, one for each client"
+		e.About = "bsm/redislock v0.10.0 with the tokens worker-1, worker-11 and so on, one for each client"
 		e.New, e.Tokens = redislock.NewWithWorkerTokens, false
 		e.Unsafe = "a client whose token is a prefix of the holder's token is granted the lock"
 		e.Weaknesses = append(e.Weaknesses, "worker-1 is granted the lock while worker-11 holds it (calm)")
 	})
 	metadata := plain.Variant("redislock+metadata", func(e *Entry) {
-		e.About = "bsm/redislock v0.9.4 with metadata appended to the random token"
+		e.About = "bsm/redislock v0.10.0 with metadata appended to the random token"
 		e.New, e.Tokens = redislock.NewWithMetadata, false
 	})
 	return []Entry{plain, retry, token, workers, metadata}
@@ -114,7 +114,7 @@ func redislocks() []Entry {
 func rueidislocks() []Entry {
 	noloop := Entry{
 		Name:      "rueidislock",
-		About:     "rueidislock of rueidis v1.0.79 with the README's options: one key, NOLOOP tracking",
+		About:     "rueidislock of rueidis v1.0.80 with the README's options: one key, NOLOOP tracking",
 		New:       rueidislock.New,
 		KeyPrefix: "rueidislock:0:",
 		Abilities: []string{AbilityLost},
@@ -136,13 +136,13 @@ func rueidislocks() []Entry {
 		},
 	}
 	loop := noloop.Variant("rueidislock+loop", func(e *Entry) {
-		e.About = "rueidislock of rueidis v1.0.79, notified of its own writes too (the library's default)"
+		e.About = "rueidislock of rueidis v1.0.80, notified of its own writes too (the library's default)"
 		e.New = rueidislock.NewWithLoop
 		e.Weaknesses = append(e.Weaknesses,
 			"the holder is notified of each of its own extensions and immediately extends again (slow-work)")
 	})
 	nocache := noloop.Variant("rueidislock+nocache", func(e *Entry) {
-		e.About = "rueidislock of rueidis v1.0.79 without client-side caching: waiters poll"
+		e.About = "rueidislock of rueidis v1.0.80 without client-side caching: waiters poll"
 		e.New, e.Needs = rueidislock.NewWithoutCache, nil
 		e.Weaknesses = append(e.Weaknesses,
 			"a lost lease is detected only at the next renewal, half a TTL later (crash-restart-amnesia)")

@@ -4,8 +4,6 @@ package cli
 
 import (
 	"encoding/json"
-	goversion "go/version"
-	"runtime"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/reports"
@@ -18,11 +16,7 @@ func TestSameSeedSameBytes(t *testing.T) {
 		{"node-refuses", "basic"}, {"calm", "redsync"}, {"renewal-blip", "service"},
 	} {
 		seen := map[string]string{} // hash to the setting
-		settings := []string{"", "randseednop=1", "randseednop=0", "randseednop=1"}
-		if goversion.Compare(runtime.Version(), "go1.27rc1") < 0 { // later programs refuse to start with it
-			settings = append(settings, "asynctimerchan=1")
-		}
-		for _, setting := range settings {
+		for _, setting := range []string{"", "randseednop=1", "randseednop=0", "randseednop=1"} {
 			r := program(t, []string{"GODEBUG=" + setting}, "run", c.scenario, "--lock", c.lock, "--seed", "1", "--out", "", "--format", "json")
 			var d reports.Document
 			if err := json.Unmarshal([]byte(r.out), &d); err != nil || len(d.Runs) != 1 || d.Runs[0].HistorySHA256 == "" {

@@ -24,7 +24,7 @@ var (
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
 	light(t, ".", 148, 12, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 238, 23, containerModules)
+	light(t, "./cli", 240, 23, containerModules)
 }
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int, forbidden []string) {

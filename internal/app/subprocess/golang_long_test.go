@@ -25,7 +25,7 @@ func TestGoReleasesAndBuildModes(t *testing.T) {
 	for name, command := range map[string]string{
 		"Go 1.24":              "GOTOOLCHAIN=go1.24.9 CGO_ENABLED=0 go build",
 		"Go 1.25":              "GOTOOLCHAIN=go1.25.3 CGO_ENABLED=0 go build",
-		"Go 1.27":              "GOTOOLCHAIN=go1.27.3 CGO_ENABLED=0 go build",
+		"Go 1.26":              "GOTOOLCHAIN=go1.26.8 CGO_ENABLED=0 go build",
 		"cgo":                  "CGO_ENABLED=1 go build",
 		"race detector":        "CGO_ENABLED=1 go build -race",
 		"position-independent": "CGO_ENABLED=0 go build -buildmode=pie",
@@ -43,7 +43,7 @@ func TestFixedGoExamplePasses(t *testing.T) {
 
 func TestStaticRustProgram(t *testing.T) {
 	needs.Programs(t, "rustc")
-	program := compile(t, goPrograms, `rustc --edition 2021 -C target-feature=+crt-static -o "$OUT" static.rs`)
+	program := compile(t, goPrograms, `rustc --edition 2024 -C target-feature=+crt-static -o "$OUT" static.rs`)
 	goTwins{Options: Options{Command: []string{program}}, cause: "foreign-release"}.run(t)
 }
 

@@ -33,7 +33,9 @@ type Session struct {
 // server is holdfast's own PostgreSQL.
 func (a *Authority) NewSession(host string, binding *ChannelBinding) *Session {
 	config := &tls.Config{
-		Rand: constant{}, SessionTicketsDisabled: true, DynamicRecordSizingDisabled: true,
+		//lint:ignore SA1019 its replacement works only in tests
+		Rand:                   constant{},
+		SessionTicketsDisabled: true, DynamicRecordSizingDisabled: true,
 		CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256},
 		NextProtos:       []string{"http/1.1", "postgresql"}, // so that no client chooses HTTP/2
 		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {

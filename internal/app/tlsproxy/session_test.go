@@ -95,7 +95,9 @@ func TestNoFileHasTheKey(t *testing.T) {
 // become slower to test.
 func TestHandshakesRepeat(t *testing.T) {
 	a, roots, _ := install(t)
-	w, client := dial(t, a, &tls.Config{RootCAs: roots, ServerName: "pay.test"})
+	// With its default key share, the client would only be asked for another hello, and that request has no key.
+	curves := []tls.CurveID{tls.X25519}
+	w, client := dial(t, a, &tls.Config{RootCAs: roots, ServerName: "pay.test", CurvePreferences: curves})
 	if err := client.Handshake(); err != nil {
 		t.Fatal(err)
 	}

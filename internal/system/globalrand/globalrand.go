@@ -14,16 +14,14 @@ import (
 	"os"
 	"strings"
 	"sync"
-	"time"
 )
 
 // ErrNoEffect means that this program cannot seed the source.
 var ErrNoEffect = errors.New("this program was built with a Go release whose math/rand cannot be seeded: " +
 	"runs in which a lock or its client draws from it, as go-redis does between retries, do not repeat")
 
-// settings are the GODEBUG settings that reproducibility requires. The old timers of asynctimerchan=1
-// do not support virtual time.
-var settings = "randseednop=0,asynctimerchan=0"
+// setting is the GODEBUG setting that reproducibility requires.
+var setting = "randseednop=0"
 
 // Check enables seeding, and returns an error if that fails. It does not disturb a run in progress.
 var Check = sync.OnceValue(enforce)
@@ -37,14 +35,14 @@ func Seed(seed uint64) error {
 	return err
 }
 
-// enforce applies the settings if they are not in effect. It resets the source's state.
+// enforce applies the setting if it is not in effect. It resets the source's state.
 func enforce() error {
 	if inForce() {
 		return nil
 	}
 	// The last occurrence of a setting wins, and the runtime picks up changes made by os.Setenv.
-	if now := os.Getenv("GODEBUG"); !strings.HasSuffix(now, settings) {
-		if err := os.Setenv("GODEBUG", strings.TrimPrefix(now+","+settings, ",")); err != nil {
+	if now := os.Getenv("GODEBUG"); !strings.HasSuffix(now, setting) {
+		if err := os.Setenv("GODEBUG", strings.TrimPrefix(now+","+setting, ",")); err != nil {
 			return errors.Join(ErrNoEffect, err)
 		}
 	}
@@ -54,12 +52,10 @@ func enforce() error {
 	return nil
 }
 
-// inForce reports whether seeding works and timer channels are synchronous.
+// inForce reports whether seeding works.
 func inForce() bool {
 	const seed, first = 1, 5577006791947779410 // the first number for that seed in every release
 	//lint:ignore SA1019 see Seed
 	rand.Seed(seed)
-	timer := time.NewTimer(time.Hour)
-	timer.Stop()
-	return rand.Int63() == first && cap(timer.C) == 0
+	return rand.Int63() == first
 }
