@@ -211,8 +211,7 @@ const unknownFlag = "unknown flag: "
 func flagError(cmd *cobra.Command, err error) error {
 	try := cmd.CommandPath() + " --help"
 	word, unknown := strings.CutPrefix(err.Error(), unknownFlag)
-	var invalid *pflag.InvalidValueError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		f := invalid.GetFlag()
 		if keepsSecret(f) {
 			return usage(try, "--%s: %v", f.Name, invalid.Unwrap())

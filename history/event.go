@@ -7,7 +7,10 @@
 // checks. See package checker for the analysis.
 package history
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Schema names the format of a history file.
 const Schema = "holdfast/history/v1"
@@ -128,12 +131,7 @@ func (h *Header) Replicates() bool { return h.Topology == "replicated" || h.Topo
 
 // Has reports whether the lock's leases have the given ability.
 func (h *Header) Has(ability string) bool {
-	for _, a := range h.Abilities {
-		if a == ability {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(h.Abilities, ability)
 }
 
 // The kinds of lock, as used in [Header.Kind]. A mutex is the empty string.

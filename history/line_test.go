@@ -18,8 +18,8 @@ func fill(v reflect.Value, r *rand.Rand) {
 			fill(v.Elem(), r)
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			fill(v.Field(i), r)
+		for _, field := range v.Fields() {
+			fill(field, r)
 		}
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), r.IntN(3), 3))

@@ -119,7 +119,7 @@ func (p *page) randomTable(r *soak.Report) {
 	var rows [][]string
 	for _, row := range randomRows(r) {
 		last := len(row) - 1
-		for _, cause := range strings.Split(row[last], ", ") {
+		for cause := range strings.SplitSeq(row[last], ", ") {
 			rows = append(rows, append(row[:last:last], cause))
 			row = make([]string, len(row))
 		}

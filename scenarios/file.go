@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/goccy/go-yaml/ast"
@@ -62,9 +63,7 @@ func (f *document) scenario() *Scenario {
 		Servers: f.Servers, Clients: f.Clients, Locks: f.Locks, Workload: f.Workload, Length: f.Length,
 		Random: f.Random, Final: f.Final, Expect: f.Expect, Coverage: f.Coverage,
 	}
-	for t, n := range f.Nodes {
-		s.Nodes[t] = n
-	}
+	maps.Copy(s.Nodes, f.Nodes)
 	for _, st := range f.Nemesis {
 		s.Nemesis = append(s.Nemesis, st.Step)
 	}

@@ -128,7 +128,7 @@ func lanes(diagram, nodes []string) []string {
 		}
 	}
 	line := ""
-	for _, entry := range strings.Split(strings.Join(legend, gap), gap) {
+	for entry := range strings.SplitSeq(strings.Join(legend, gap), gap) {
 		switch {
 		case entry == "" || strings.HasPrefix(entry, keyLegend) && len(nodes) == 0:
 		case line != "" && len([]rune(line+gap+entry)) <= columns:
@@ -150,7 +150,7 @@ const gap = "   "
 func wrapped(text, first, later string) string {
 	var b strings.Builder
 	line, empty := first, true
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if !empty && len([]rune(line))+1+len([]rune(word)) > columns {
 			b.WriteString(line + "\n")
 			line, empty = later, true

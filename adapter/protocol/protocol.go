@@ -129,7 +129,7 @@ func Parse(line string) (a Answer, ours bool, err error) {
 // fields parses the fields after ok, such as fence=7. Each may appear once.
 func (a *Answer) fields(text string) error {
 	seen := map[string]bool{}
-	for _, field := range strings.Fields(text) {
+	for field := range strings.FieldsSeq(text) {
 		name, value, _ := strings.Cut(field, "=")
 		if seen[name] {
 			return fmt.Errorf("%s appears twice", name)

@@ -121,7 +121,7 @@ func (g *gatherer) join(i int, s *history.Server) {
 		g.firstSeen[s.Owner] = i
 	}
 	if strings.Contains(s.Owner, ",") {
-		for _, token := range strings.Split(s.Owner, ",") {
+		for token := range strings.SplitSeq(s.Owner, ",") {
 			if !Carries(g.owners[p], token) {
 				g.joined[i] = append(g.joined[i], token)
 			}

@@ -163,7 +163,7 @@ func (c *lapseTracker) takenOver(a *Acquisition, removal *Touch) bool {
 // made the grant.
 func (c *lapseTracker) grantWithoutToken(a *Acquisition) {
 	for _, owners := range c.owners {
-		for _, token := range strings.Split(owners, ",") {
+		for token := range strings.SplitSeq(owners, ",") {
 			if OwnerOf(token) == a.Client {
 				return
 			}

@@ -12,6 +12,7 @@ package foreign
 import (
 	"fmt"
 	"io"
+	"slices"
 )
 
 // errorf returns an error at the current line.
@@ -210,10 +211,8 @@ func (v value) get(names ...string) (value, bool) {
 		if !ok {
 			continue
 		}
-		for _, name := range names {
-			if key == name {
-				return v.items[i+1], true
-			}
+		if slices.Contains(names, key) {
+			return v.items[i+1], true
 		}
 	}
 	return value{}, false

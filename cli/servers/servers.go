@@ -128,8 +128,7 @@ func explainUnusable(on string, err error) error {
 		return nil
 	}
 	err = fmt.Errorf("--on %s: %w", on, err)
-	var why *process.Unfit
-	if errors.As(err, &why) {
+	if why, ok := errors.AsType[*process.Unfit](err); ok {
 		return fmt.Errorf("%w\nTry: %s", err, why.Try)
 	}
 	return err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/netip"
 	"os"
 	"strconv"
@@ -134,9 +135,7 @@ func (p *Place) options(prog process.Program, addr netip.Addr) []testcontainers.
 		env[name] = value
 	}
 	labels := map[string]string{labelServer: prog.Server}
-	for name, value := range p.labels {
-		labels[name] = value
-	}
+	maps.Copy(labels, p.labels)
 	var host *container.HostConfig
 	return []testcontainers.ContainerCustomizer{
 		testcontainers.WithEntrypoint(prog.Path),

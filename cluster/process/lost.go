@@ -61,8 +61,7 @@ func (n *node) watch() {
 // exitError describes a server's unexpected exit, with its last output.
 func (n *node) exitError(s Server) *cluster.Lost {
 	err := s.Err()
-	var lost *cluster.Lost
-	if errors.As(err, &lost) {
+	if lost, ok := errors.AsType[*cluster.Lost](err); ok {
 		return lost // from an existing server
 	}
 	if err == nil {

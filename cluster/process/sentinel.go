@@ -143,8 +143,7 @@ func (sentinelServer) started(ctx context.Context, n *node) error {
 	}
 	err := n.direct.Do(ctx, "SENTINEL", "DEBUG",
 		"ping-period", "300", "info-period", "500", "publish-period", "200").Err()
-	var refused redis.Error
-	if !errors.As(err, &refused) {
+	if _, ok := errors.AsType[redis.Error](err); !ok {
 		return err
 	}
 	n.w.cfg.Log.Debug("the sentinel did not apply the configured periods", "node", n.name, "err", err)

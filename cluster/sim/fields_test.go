@@ -15,7 +15,7 @@ import (
 // say sends a command whose words are separated by spaces, and returns its reply as text.
 func (s testWorld) say(rdb *redis.Client, command string) string {
 	var args []any
-	for _, word := range strings.Fields(command) {
+	for word := range strings.FieldsSeq(command) {
 		args = append(args, word)
 	}
 	reply, err := rdb.Do(s.ctx, args...).Result()

@@ -22,7 +22,7 @@ func words(from ...string) part {
 	return func(t *rapid.T) []string {
 		var out []string
 		for range rapid.IntRange(0, 2).Draw(t, "options") {
-			for _, w := range strings.Fields(draw(t, from...)) {
+			for w := range strings.FieldsSeq(draw(t, from...)) {
 				switch w {
 				case "TTL":
 					w = ttl(t)[0]

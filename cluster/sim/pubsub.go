@@ -163,8 +163,8 @@ func (n *node) pushRaw(to *nodeSession, b []byte) {
 
 func (n *node) pubsub(peer *replyWriter, args []string, _ bool) {
 	sub, by := strings.ToUpper(args[1]), channels
-	if strings.HasPrefix(sub, "SHARD") {
-		by, sub = shards, strings.TrimPrefix(sub, "SHARD")
+	if rest, ok := strings.CutPrefix(sub, "SHARD"); ok {
+		by, sub = shards, rest
 	}
 	count := map[string]int{}
 	for _, s := range n.subscriptions {

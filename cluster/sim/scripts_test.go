@@ -76,7 +76,7 @@ func lockScripts(t *testing.T) []scriptCall {
 			for _, word := range strings.Fields(keys)[1:] {
 				call.keys = append(call.keys, kindOf(t, f, word))
 			}
-			for _, word := range strings.Fields(argv) {
+			for word := range strings.FieldsSeq(argv) {
 				call.argv = append(call.argv, kindOf(t, f, word))
 			}
 			out = append(out, call)

@@ -14,7 +14,7 @@ func TestStandard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, pkg := range strings.Fields(string(out)) {
+	for pkg := range strings.FieldsSeq(string(out)) {
 		if f := (frame{function: pkg + ".F(0x1)", file: build().goroot + pkg + "/f.go:1"}); !f.isStandard() {
 			t.Errorf("%s is not taken for standard", pkg)
 		}

@@ -211,7 +211,7 @@ func TestDiagramShowsTheStaleRead(t *testing.T) {
 	work := func(n node) {
 		paid := n.do("GET", "paid")
 		n.lock("lock")
-		for _, key := range strings.Split("abcdefghijkl", "") {
+		for key := range strings.SplitSeq("abcdefghijkl", "") {
 			n.do("SET", key, n.id)
 		}
 		if paid == "" {

@@ -312,7 +312,7 @@ func faultsOf(f *facts.Facts) []fault {
 	for _, x := range f.Faults {
 		on := []string{}
 		for _, name := range x.On {
-			for _, end := range strings.Split(name, "->") {
+			for end := range strings.SplitSeq(name, "->") {
 				if end = displayText(end); !slices.Contains(on, end) {
 					on = append(on, end)
 				}

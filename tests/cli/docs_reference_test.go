@@ -127,7 +127,7 @@ func TestTheHistoryIsShownAsItIs(t *testing.T) {
 		runs.WriteString(read(t, filepath.Join("runs", run, "sim-1", "history.jsonl")))
 	}
 	lines := 0
-	for _, line := range strings.Split(page, "\n") {
+	for line := range strings.SplitSeq(page, "\n") {
 		if !strings.HasPrefix(line, `{"`) {
 			continue
 		}

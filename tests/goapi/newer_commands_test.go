@@ -73,7 +73,7 @@ func (l *designed) run(ctx context.Context, operation, token string, refused err
 		values := []string{"$name", l.env.Name, "$token", token, "$ttl", fmt.Sprint(l.env.TTL.Milliseconds())}
 		replacer := strings.NewReplacer(slices.Concat(values, designScripts, []string{"$last", fmt.Sprint(last)})...)
 		var args []any
-		for _, word := range strings.Fields(command) {
+		for word := range strings.FieldsSeq(command) {
 			args = append(args, replacer.Replace(word))
 		}
 		reply, err := l.client.Do(ctx, args...).Result()

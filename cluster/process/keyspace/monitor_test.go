@@ -54,7 +54,7 @@ func FuzzMonitor(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		ParseMonitor(string(b))
 		var args []string
-		for _, arg := range bytes.Split(b, []byte{0}) {
+		for arg := range bytes.SplitSeq(b, []byte{0}) {
 			args = append(args, string(arg))
 		}
 		c, ok := ParseMonitor("1700000000.000001 [0 127.0.0.1:1]" + quoted(args))

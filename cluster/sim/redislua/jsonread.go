@@ -1,6 +1,7 @@
 package redislua
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -47,10 +48,8 @@ func readJSON(c call, settings *jsonSettings, s string) lua.LValue {
 
 // want raises an error unless the token has one of the given names.
 func (r *jsonReader) want(what string, t token, names ...string) token {
-	for _, name := range names {
-		if t.name == name {
-			return t
-		}
+	if slices.Contains(names, t.name) {
+		return t
 	}
 	r.raise("Expected %s but found %s at character %d", what, t.name, t.at+1)
 	return t

@@ -58,8 +58,7 @@ func TestNonTextIsIdentified(t *testing.T) {
 		"two versions":      "a: 1\n<<<<<<< HEAD\nb: 2\n=======\n",
 	} {
 		_, err := Document(strings.NewReader(file), 4<<10)
-		var p *Problem
-		if !errors.As(err, &p) {
+		if _, ok := errors.AsType[*Problem](err); !ok {
 			t.Errorf("%s: got %v, want a *Problem", name, err)
 		}
 		golden.Error(t, err, name)
