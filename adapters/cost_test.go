@@ -39,13 +39,13 @@ func hold(f *adapter.File, duration time.Duration) (handOvers int, err error) {
 	return handOvers, lease.Release(ctx)
 }
 
-// What remains are the ticks of Netty's timer and event loops. With -Xbatch a thread would wait
-// for the compiler, which has stopped after the warm-up.
+// What remains are the ticks of Netty's event loops and of its timer, whose period Redisson draws at random and can be
+// as short as 10 ms. With -Xbatch a thread would wait for the compiler, which has stopped after the warm-up.
 func TestHandOversOfRedisson(t *testing.T) {
 	needLibraries(t)
 	f := load(t, redisson)
 	f.Command = slices.Insert(f.Command, 1, "-Xbatch")
-	const seconds, mostPerSecond = 60, 30
+	const seconds, mostPerSecond = 60, 110
 	var handOvers int
 	var failed error
 	if err := sim.Bubble(func() { handOvers, failed = hold(f, seconds*time.Second) }); err != nil || failed != nil {

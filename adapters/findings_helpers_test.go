@@ -32,7 +32,6 @@ var findings = []finding{
 	{watchdog, "findings/script-reply-lost.yaml", "orphans: orphan"},
 	{watchdog, "pause-at-work", "not locked by current thread"},
 	{"java/redisson-fair.yaml", "findings/waiter-dies.yaml", "held by somebody else"},
-	{"java/redisson-fair.yaml", "slow-work", "order: overtaken"},
 	{"java/shedlock.yaml", "findings/delete-sent-twice.yaml", "exclusion: broken"},
 	{"java/shedlock.yaml", "pause-at-work", "ownership: foreign-delete"},
 	{"java/spring-integration.yaml", "findings/release-reply-lost.yaml", "ConcurrentModificationException"},

@@ -30,7 +30,7 @@ func TestExamplesInFull(t *testing.T) {
 func TestOtherNodeRunners(t *testing.T) {
 	e := ecosystems[1]
 	p := newProject(t, e.page)
-	p.passes("npm install --save-dev jest@30 vitest@3 typescript@5 @types/node@20 redis@5")
+	p.passes("npm install --save-dev jest@30 vitest@5 typescript@7 @types/node@26 redis@6")
 	for _, runner := range []struct {
 		file, command string
 		edits         []string
@@ -58,7 +58,7 @@ func TestOtherNodeRunners(t *testing.T) {
 // TestRegistriesWouldAccept runs each ecosystem's own check. Maven's is the installation.
 func TestRegistriesWouldAccept(t *testing.T) {
 	p := newProject(t, "pytest.md")
-	p.passes("pip install twine==6.2.0 && twine check --strict ./*.whl", "PASSED")
+	p.passes("pip install twine==7.0.0 && twine check --strict ./*.whl", "PASSED")
 	p.passes("npm pack --dry-run ./holdfast-*.tgz", `bin/linux_\w+/holdfast`, "lib/index.d.ts", "LICENSE")
 }
 

@@ -36,7 +36,7 @@ all_libraries() {
 }
 
 compile() {
-	javac --release 17 -Xlint:all,-path,-classfile -Werror -proc:none -d target/classes -cp 'target/dependency/*' "$@"
+	javac --release 25 -Xlint:all,-path,-classfile -Werror -proc:none -d target/classes -cp 'target/dependency/*' "$@"
 }
 
 install() {

@@ -39,7 +39,7 @@ lint_python() {
 	local dir=$tools/python file status=0
 	ensure "$dir" $config/requirements.txt env PIP_ROOT_USER_ACTION=ignore \
 		python3 -m pip install -q --disable-pip-version-check --target "$dir" -r $config/requirements.txt || return
-	"$dir/bin/ruff" check -q --no-cache --isolated --select E4,E7,E9,F,B "$@" || status=1
+	"$dir/bin/ruff" check -q --no-cache --isolated --target-version py315 --select E4,E7,E9,F,B "$@" || status=1
 	for file; do # one at a time: scripts in different directories may share a name
 		is_test "$file" && continue
 		# What a file imports may be exempt, and so have no types.
@@ -57,7 +57,7 @@ lint_js() {
 	"$dir/node_modules/.bin/eslint" --max-warnings 0 -c "$dir/eslint.config.mjs" "$@" || status=1
 	for file; do
 		{ is_test "$file" || [[ $file == "$config"/* ]]; } && continue
-		out=$("$dir/node_modules/.bin/tsc" --allowJs --checkJs --strict --noEmit --skipLibCheck --pretty false --target es2022 \
+		out=$("$dir/node_modules/.bin/tsc" --allowJs --checkJs --strict --noEmit --skipLibCheck --pretty false --target esnext \
 			--module nodenext --typeRoots "$dir/node_modules/@types" --types node "$file") && continue
 		# tsc also checks what the file imports, which may be exempt.
 		[ -n "$out" ] || status=1
@@ -97,7 +97,7 @@ lint_c() {
 	local file server status=0
 	for file; do # some warnings need the optimizer
 		case $file in */server/*) server=-DSERVER ;; *) server=-USERVER ;; esac
-		cc -Wall -Werror -O2 -U_FORTIFY_SOURCE "$server" -x c -c -o /dev/null "$file" || status=1
+		cc -std=gnu23 -Wall -Werror -O2 -U_FORTIFY_SOURCE "$server" -x c -c -o /dev/null "$file" || status=1
 	done
 	return $status
 }

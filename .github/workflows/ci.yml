@@ -26,6 +26,14 @@ jobs:
           go-version-file: go.mod
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: rustup update stable
       - uses: mamba-org/setup-micromamba@v2 # for the other versions of Redis, and Valkey
       - run: .ci/run

@@ -20,6 +20,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       # For tests with postgres or migrate. GitHub's own runners have it already.
       - run: test -d /usr/lib/postgresql || (sudo apt-get update && sudo apt-get install -y postgresql)
       - run: pip install ./vendor/holdfast-*.whl -r requirements.txt

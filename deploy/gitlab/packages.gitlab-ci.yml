@@ -18,21 +18,21 @@
 
 holdfast-python:
   extends: .holdfast
-  image: python:3.13
+  image: python:3.15
   script:
     - pip install ./vendor/holdfast-*.whl -r requirements.txt
     - pytest --junitxml junit.xml -o junit_logging=system-out
 
 holdfast-node:
   extends: .holdfast
-  image: node:22
+  image: node:26
   script:
     - npm ci # package.json has "holdfast": "file:vendor/holdfast-VERSION.tgz"
     - node --test --test-reporter spec --test-reporter-destination stdout --test-reporter junit --test-reporter-destination junit.xml
 
 holdfast-java:
   extends: .holdfast
-  image: maven:3-eclipse-temurin-21
+  image: maven:3-eclipse-temurin-25
   script:
     - mvn -B -q install:install-file -Dfile="$(ls vendor/holdfast-*.jar)" -DpomFile="$(ls vendor/holdfast-*.pom)"
     - mvn -B test

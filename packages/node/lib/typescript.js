@@ -18,7 +18,7 @@ function typeScriptFlags (file, nodeArgs) {
     return ['--import', createRequire(file).resolve('tsx')]
   } catch (cause) {
     if (Reflect.get(process.features, 'typescript') || LOADER_FLAG.test(process.env.NODE_OPTIONS ?? '')) return []
-    throw new Error(`node ${process.version} cannot load ${file}: run "npm install --save-dev tsx", or use Node.js 22.18 or later`, { cause })
+    throw new Error(`node cannot load ${file} without type stripping: run "npm install --save-dev tsx"`, { cause })
   }
 }
 

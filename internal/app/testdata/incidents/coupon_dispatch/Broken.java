@@ -20,7 +20,7 @@ public class Broken {
         if (!lock.tryLock(10, 30, TimeUnit.SECONDS)) {
           continue;
         }
-        long owner = Thread.currentThread().getId();
+        long owner = Thread.currentThread().threadId();
         pool.submit(() -> {
           try {
             if (!redisson.getSet("redeemed").contains(coupon)) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Tests locks and applications under faults. With JUnit 5, {@link HoldfastExtension} passes one to
+ * Tests locks and applications under faults. With JUnit, {@link HoldfastExtension} passes one to
  * each test. The methods throw an AssertionError with the report unless the test ran and passed.
  */
 public final class Holdfast {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/** The JUnit 5 extension. It supplies parameters of type {@link Holdfast}, and attaches their reports to the test. */
+/** The JUnit extension. It supplies parameters of type {@link Holdfast}, and attaches their reports to the test. */
 public final class HoldfastExtension implements TestExecutionExceptionHandler, ParameterResolver {
     /** JUnit calls this for {@code @ExtendWith(HoldfastExtension.class)}. */
     public HoldfastExtension() {}
