@@ -24,6 +24,8 @@ type family struct {
 	fileLocation string
 	files        []fileRequest
 	partialErr   []byte
+	// temporaryFiles are removed when the processes have ended.
+	temporaryFiles temporaryFiles
 }
 
 // inherited is the state that a copy takes over from its original.
@@ -278,6 +280,8 @@ func (p *Process) serveText(m *member, q question) error {
 		if p.Application.KnowsWait != nil && p.Application.KnowsWait(q.a) {
 			value, p.recording = 1, nil
 		}
+	case questionTemporaryFile:
+		p.temporaryFiles.add(text)
 	case questionNextPort:
 		p.ephemeralPorts++
 		value = p.ephemeralPorts

@@ -31,21 +31,22 @@ const (
 
 // From library/application.h.
 const (
-	questionExiting      = 64 // EXITING
-	questionExamined     = 65 // EXAMINED
-	questionListens      = 66 // LISTENS
-	questionNextPort     = 67 // NEXT_PORT
-	questionUsesData     = 68 // USES_DATA
-	questionBorrow       = 69 // BORROW
-	questionLend         = 70 // LEND
-	questionGoRun        = 71 // GO_RUN
-	questionBusyAt       = 72 // BUSY_AT
-	questionReadsClock   = 73 // READS_CLOCK
-	questionWillShare    = 74 // WILL_SHARE
-	questionSeeksProcess = 75 // SEEKS_PROCESS
-	questionIsLog        = 76 // IS_LOG
-	questionKnowsWait    = 77 // KNOWS_WAIT
-	questionHasWaited    = 78 // HAS_WAITED
+	questionExiting       = 64 // EXITING
+	questionExamined      = 65 // EXAMINED
+	questionListens       = 66 // LISTENS
+	questionNextPort      = 67 // NEXT_PORT
+	questionUsesData      = 68 // USES_DATA
+	questionBorrow        = 69 // BORROW
+	questionLend          = 70 // LEND
+	questionGoRun         = 71 // GO_RUN
+	questionBusyAt        = 72 // BUSY_AT
+	questionReadsClock    = 73 // READS_CLOCK
+	questionWillShare     = 74 // WILL_SHARE
+	questionSeeksProcess  = 75 // SEEKS_PROCESS
+	questionIsLog         = 76 // IS_LOG
+	questionKnowsWait     = 77 // KNOWS_WAIT
+	questionHasWaited     = 78 // HAS_WAITED
+	questionTemporaryFile = 79 // TEMPORARY_FILE
 )
 
 // From library/turns.h.

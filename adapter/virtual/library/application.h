@@ -12,7 +12,7 @@
 // The questions of this file. "go generate" copies the numbers to ../protocol_numbers.go.
 enum {
 	EXITING = 64, EXAMINED, LISTENS, NEXT_PORT, USES_DATA, BORROW, LEND, GO_RUN, BUSY_AT, READS_CLOCK, WILL_SHARE,
-	SEEKS_PROCESS, IS_LOG, KNOWS_WAIT, HAS_WAITED,
+	SEEKS_PROCESS, IS_LOG, KNOWS_WAIT, HAS_WAITED, TEMPORARY_FILE,
 };
 
 // application reports whether this process belongs to an application in virtual time.
@@ -191,6 +191,12 @@ int64_t unlinked_key(uint64_t inode);
 // list_memory reports whether renew_memory can give a copy shared memory of its own.
 int list_memory(void);
 void renew_memory(void);
+
+// note_semaphore is note_created for a named semaphore.
+void note_semaphore(const char *name);
+
+// is_compiler_cache reports whether a path is where Python or tsx keeps compiled code.
+int is_compiler_cache(const char *path);
 
 // renew_scratch gives a copy the empty directory that owned_file has excused.
 void renew_scratch(void);

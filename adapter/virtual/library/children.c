@@ -207,7 +207,9 @@ sem_t *sem_open(const char *name, int flags, ...) {
 	unsigned mode = va_arg(l, unsigned), value = va_arg(l, unsigned);
 	va_end(l);
 	touch(BY_MEMORY);
-	return real(name, flags, mode, value);
+	sem_t *semaphore = real(name, flags, mode, value);
+	if (semaphore != SEM_FAILED && flags & O_EXCL) note_semaphore(name);
+	return semaphore;
 }
 
 #define MMAP(name) \

@@ -51,6 +51,14 @@ const char *appended_file(int fd, char path[PATH_MAX]) {
 
 int is_private(const char *path) { return has_prefix(path, getenv("HOLDFAST_PRIVATE")); }
 
+int is_compiler_cache(const char *path) {
+	const char *temporary = getenv("TMPDIR") ?: "/tmp";
+	if (strstr(path, "__pycache__")) return 1;
+	if (!has_prefix(path, temporary)) return 0;
+	const char *name = path + strlen(temporary);
+	return has_prefix(name + strspn(name, "/"), "tsx-cache-");
+}
+
 // is_cached reports whether a file is in a cache directory. The project itself may be in one, as on some CI servers.
 static int is_cached(const char *path) {
 	if (!strstr(path, "cache/")) return 0;
@@ -67,7 +75,7 @@ static int is_data(const char *path, int flags) {
 	if (flags & O_DIRECTORY || has_suffix(path, "-journal") || has_suffix(path, "-wal") || has_suffix(path, "-shm")) return 0;
 	if (is_shared(path)) return strcmp(path, getenv("HOLDFAST_DIR") ?: "") != 0;
 	if ((flags & O_ACCMODE) == O_RDONLY || has_prefix(path, "/dev/") || has_prefix(path, "/proc/")) return 0;
-	if (strstr(path, ".pyc") || is_cached(path) || is_private(path)) return 0;
+	if (strstr(path, ".pyc") || is_compiler_cache(path) || is_cached(path) || is_private(path)) return 0;
 	if (flags & O_EXCL && has_prefix(path, getenv("TMPDIR") ?: "/tmp/")) snprintf(temporary, sizeof temporary, "%s", path);
 	return strcmp(path, temporary) != 0;
 }

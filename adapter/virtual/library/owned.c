@@ -19,7 +19,7 @@ static int exists(const char *path) { return !KERNEL(SYS_faccessat, AT_FDCWD, pa
 
 // Libraries create and remove a few on their way, so the entries of those are reused.
 void note_created(const char *path) {
-	if (!controlled() || overflowed || strstr(path, "__pycache__")) return;
+	if (!controlled() || overflowed || is_compiler_cache(path)) return;
 	if (is_private(path)) return; // the simulator restores those for each copy
 	for (int i = 0; i < MAX_CREATED; i++) {
 		if (exists(created[i])) continue;
@@ -27,6 +27,15 @@ void note_created(const char *path) {
 		return;
 	}
 	overflowed = 1;
+}
+
+void note_semaphore(const char *name) {
+	if (!controlled()) return;
+	char path[PATH_MAX];
+	snprintf(path, sizeof path, "/dev/shm/sem.%s", name + strspn(name, "/"));
+	note_created(path);
+	// Python has a helper process remove these after a crash, but the simulator kills the helper too.
+	if (has_prefix(name, "/mp-")) ask_text(TEMPORARY_FILE, 0, path);
 }
 
 // These create their files past open and mkdir.

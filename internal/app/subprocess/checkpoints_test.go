@@ -97,7 +97,7 @@ func TestAWorkerThatConnectsFirstLoadsItsCodeOnce(t *testing.T) {
 	a := build(t, Options{Command: script(`
 import multiprocessing, threading
 status = multiprocessing.RawValue('i', 1)
-turn = multiprocessing.Semaphore(0)
+turn = multiprocessing.get_context('fork').Semaphore(0)
 if not os.fork():
  turn.acquire()
  print('the child has its turn')
@@ -111,6 +111,31 @@ call('GET', 'more')
 	const calm, late, early = "0s,0s/1m", "0s,0s/1m/w1/pause-after/4/1s", "0s,0s/1m/w1/pause-after/1/1s"
 	if n := wantSameAsFresh(t, a, loads, calm, calm, late, early, late, calm); n > 2 {
 		t.Errorf("%d loads, want one, and one after the pause that precedes it", n)
+	}
+}
+
+// Python's semaphore keeps its name until the program exits, so that a child can open it.
+func TestEachRunHasItsOwnNamedSemaphore(t *testing.T) {
+	loads := newCounter(t)
+	names := filepath.Join(t.TempDir(), "cache", "names") // so that it is no data
+	a := build(t, Options{Command: script(fmt.Sprintf(`
+import multiprocessing
+turn = multiprocessing.get_context('forkserver').Semaphore(0)
+os.makedirs(os.path.dirname(%[1]q), exist_ok=True)
+with open(%[1]q, 'a') as names: print('/dev/shm/sem.' + turn._semlock.name[1:], file=names)
+call('GET', 'settings')
+call('GET', 'more')
+`, names) + loads.python() + loadsCode + sendsOnce + "time.sleep(30)")})
+	const calm, stopped = "0s,0s/1m", "0s,0s/10s"
+	wantSameAsFresh(t, a, loads, calm, calm, calm, stopped)
+	listed, err := os.ReadFile(names)
+	if err != nil || len(listed) == 0 {
+		t.Fatalf("no semaphore was listed: %v", err)
+	}
+	for name := range strings.FieldsSeq(string(listed)) {
+		if os.Remove(name) == nil {
+			t.Errorf("%s was left behind", name)
+		}
 	}
 }
 

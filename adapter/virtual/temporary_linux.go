@@ -1,0 +1,26 @@
+package virtual
+
+import "os"
+
+// temporaryFiles are the files that an application would have removed if all of its processes had not been killed.
+type temporaryFiles []temporaryFile
+
+type temporaryFile struct {
+	path string
+	info os.FileInfo
+}
+
+func (t *temporaryFiles) add(path string) {
+	if info, err := os.Lstat(path); err == nil {
+		*t = append(*t, temporaryFile{path, info})
+	}
+}
+
+// remove spares a file that has been replaced, because a parallel run with the same seed draws the same names.
+func (t temporaryFiles) remove() {
+	for _, file := range t {
+		if info, err := os.Lstat(file.path); err == nil && os.SameFile(info, file.info) {
+			_ = os.Remove(file.path) // a file that stays changes no verdict
+		}
+	}
+}
