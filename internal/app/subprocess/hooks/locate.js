@@ -2,6 +2,7 @@
 // than they are called, so every asynchronous resource remembers the line that caused it.
 'use strict'
 const { createHook, executionAsyncResource } = require('node:async_hooks')
+const { subscribe } = require('node:diagnostics_channel')
 const { writeSync } = require('node:fs')
 const { Socket } = require('node:net')
 const { sourceOf, packageLineOf } = require('./sources.js')
@@ -122,9 +123,19 @@ function locate () {
   return `${origin.flow}\t${line}\t${inPackage}`
 }
 
+// On a new connection, fetch writes from an event of that connection. Its channels tell which request that is.
+/** @typedef {{request: object, socket: Socket}} FetchMessage */
+/** @type {WeakMap<object, string | undefined>} the location of a request of fetch, and of the socket that sends it */
+const fetching = new WeakMap()
+subscribe('undici:request:create', message => fetching.set(/** @type {FetchMessage} */ (message).request, locate()))
+subscribe('undici:client:sendHeaders', message => {
+  const { request, socket } = /** @type {FetchMessage} */ (message)
+  fetching.set(socket, fetching.get(request))
+})
+
 const write = Socket.prototype.write
 Reflect.set(Socket.prototype, 'write', /** @this {Socket} @param {unknown[]} args */ function (...args) {
-  unsent.set(this, locate())
+  unsent.set(this, fetching.get(this) ?? locate())
   return Reflect.apply(write, this, args)
 })
 
