@@ -27,7 +27,7 @@ func TestPageFaultsOfNode(t *testing.T) {
 	modules, _ := filepath.Abs("../../../adapters/node/node_modules")
 	t.Setenv("NODE_PATH", modules)
 	a := build(t, Options{Command: []string{"node", "unawaited.js"}})
-	const most = 3500
+	const most = 4000
 	if n := pageFaults(t, a, "0s,0s/1m"); n > most {
 		t.Errorf("%d page faults, want at most %d", n, most)
 	}

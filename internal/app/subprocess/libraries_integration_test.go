@@ -29,7 +29,7 @@ func buildWithLibraries(t *testing.T, age string, o Options) *runner.App {
 	if _, err := os.Stat(dir + "/target/classes"); err != nil {
 		needs.Met(t, fmt.Errorf("scripts/install-adapters.sh has not installed libraries/%s: %w", age, err))
 	}
-	t.Setenv("PYTHONPATH", dir+"/lib")
+	t.Setenv("PYTHONPATH", dir+":"+dir+"/lib")
 	t.Setenv("NODE_PATH", dir+"/node_modules")
 	t.Setenv("CLASSPATH", dir+"/target/classes:"+dir+"/target/dependency/*")
 	return a

@@ -16,7 +16,7 @@ public final class WithJdbc {
 
     public static void main(String[] args) throws Exception {
         run("postgresql", "POSTGRES", "prepareThreshold=1", "generate_series(1, 10000) seq");
-        run("mariadb", "MYSQL", "allowMultiQueries=true&useServerPrepStmts=true", "seq_1_to_10000");
+        run("mariadb", "MYSQL", "sslMode=disable&allowMultiQueries=true&useServerPrepStmts=true", "seq_1_to_10000");
         run("mysql", "MYSQL", "allowMultiQueries=true&useServerPrepStmts=true&useCursorFetch=true", "seq_1_to_10000");
     }
 

@@ -38,9 +38,9 @@ def library_attribute():
 
 
 def compressed():
-    import gzip
+    import bz2
 
-    Holder.file = gzip.GzipFile(PATH, "w", mtime=0)
+    Holder.file = bz2.BZ2File(PATH, "w")
     Holder.file.write(b"kept")
 
 

@@ -64,11 +64,15 @@ def pending_signal():
     print(len(signal.sigpending()))
 
 
-def temporary_file():
-    with tempfile.TemporaryFile() as file:
+def temporary_file(create=tempfile.TemporaryFile):
+    with create() as file:
         share()
         file.write(b"x")
         print(file.seek(0, os.SEEK_END))
+
+
+def named_temporary_file():
+    temporary_file(tempfile.NamedTemporaryFile)
 
 
 def temporary_directory():
