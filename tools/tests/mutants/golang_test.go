@@ -101,7 +101,7 @@ func buildMutants(t *testing.T) (program string, mutants map[string][]mutate.Mut
 		if !pkg.Module.Main { // an overlay cannot replace a file in the module cache
 			dir = filepath.Join(work, lock.name)
 			must(t, os.CopyFS(dir, os.DirFS(pkg.Dir)))
-			runGo(t, "mod", "edit", "-go", "1.26.0", filepath.Join(dir, "go.mod")) // the switches are generic
+			runGo(t, "mod", "edit", "-go", "1.27.0", filepath.Join(dir, "go.mod")) // the switches are generic
 			runGo(t, "mod", "edit", "-replace", pkg.Module.Path+"="+dir, modfile)
 		}
 		for name, source := range sources {
