@@ -102,10 +102,10 @@ var patterns = []struct {
 var issuedToken = regexp.MustCompile(`(?:^|[^A-Za-z0-9]|\\[nrt]|%[0-9A-Fa-f]{2})(` + strings.Join([]string{
 	`(?:[sr]k_(?:live|test)|whsec)_[A-Za-z0-9]{10,}`, // Stripe
 	`gh[pousr]_[A-Za-z0-9]{20,}|github_pat_\w{20,}`,  // GitHub
-	`glpat-[\w-]{20,}`,              // GitLab
-	`xox[abeprs]-[A-Za-z0-9-]{10,}`, // Slack
-	`(?:AKIA|ASIA)[A-Z0-9]{16,}`,    // AWS
-	`AIza[\w-]{35,}`,                // Google
+	`glpat-[\w-]{20,}`,                                        // GitLab
+	`xox[abeprs]-[A-Za-z0-9-]{10,}`,                           // Slack
+	`(?:AKIA|ASIA)[A-Z0-9]{16,}`,                              // AWS
+	`AIza[\w-]{35,}`,                                          // Google
 	`sk-(?:(?:proj|svcacct|ant)-[\w-]{20,}|[A-Za-z0-9]{32,})`, // OpenAI, Anthropic
 	`eyJ[\w-]{8,}\.[\w-]{2,}\.[\w-]*(?:\.[\w-]+\.[\w-]+)?`,    // JWT
 }, "|") + `)`)

@@ -24,7 +24,8 @@ def _load(file: str, name: str, loader: type[SourceFileLoader]) -> types.ModuleT
     if spec and spec.origin and os.path.samefile(spec.origin, file):
         return importlib.import_module(name)
     name, file = "__holdfast_test__", os.path.abspath(file)
-    spec = importlib.util.spec_from_file_location(name, file, loader=loader(name, file))
+    # The type stubs still demand load_module, which Python 3.15 has removed.
+    spec = importlib.util.spec_from_file_location(name, file, loader=loader(name, file))  # type: ignore[arg-type]
     assert spec and spec.loader, f"{file} is not a Python module"
     module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
