@@ -74,6 +74,9 @@ void note_clock(void);
 // or with -1 on a file.
 void locate(int number), prepare_runtime(void);
 
+// skip_taken_names is called when a file or directory cannot be created as a temporary one, because it exists.
+void skip_taken_names(void);
+
 // prepare_classes records or preloads the classes of a JVM. It runs Java code, which is not
 // possible where the JVM itself is the caller, as it may be for a file.
 void prepare_classes(void);

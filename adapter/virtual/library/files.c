@@ -144,6 +144,7 @@ long open_file(int dir, const char *path, int flags, int mode) {
 	long fd = KERNEL(SYS_openat, dir, path, flags, mode);
 	if (fd >= 0) file_opened = 1;
 	if (fd >= 0 && flags & O_EXCL) note_created(path);
+	if (fd == -EEXIST && mode == 0600) skip_taken_names();
 	if (fd >= 0 && data && (flags & O_ACCMODE) != O_RDONLY) watch_time(fd);
 	return fd;
 }

@@ -70,6 +70,15 @@ void prepare_runtime(void) {
 	errno = error;
 }
 
+void skip_taken_names(void) {
+	if (!controlled() || busy || guest_call) return;
+	int error = errno;
+	busy = 1;
+	call_python("skip_taken_names");
+	busy = 0;
+	errno = error;
+}
+
 void locate(int number) {
 	if (!controlled() || busy) return;
 	int error = errno;

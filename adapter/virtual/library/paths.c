@@ -174,6 +174,7 @@ int mkdir(const char *path, mode_t mode) {
 	examine(AT_FDCWD, path);
 	long r = KERNEL(SYS_mkdirat, AT_FDCWD, path, mode);
 	if (!r) note_created(path);
+	if (r == -EEXIST && mode == 0700) skip_taken_names();
 	if (!r && controlled()) stamp(AT_FDCWD, path);
 	return told(r);
 }

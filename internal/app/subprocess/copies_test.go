@@ -120,6 +120,21 @@ func TestStateFromBeforeTheCopyWorksOrPreventsCopies(t *testing.T) {
 	}
 }
 
+// Every run draws the same names, and Python gives up after 20 that are taken.
+func TestTemporaryFilesOfEarlierRunsDoNotFailARun(t *testing.T) {
+	for name, create := range map[string]string{"a directory": "mkdtemp()", "a file": "mkstemp(b'.csv', b'export')"} {
+		t.Run(name, func(t *testing.T) {
+			a := build(t, Options{Command: script("import tempfile\nfor _ in range(25): tempfile." + create)})
+			t.Setenv("TMPDIR", t.TempDir())
+			for i := range 2 {
+				if lines, status := runOne(t, a, true); status != 0 {
+					t.Fatalf("run %d has status %d: %q", i+1, status, lines)
+				}
+			}
+		})
+	}
+}
+
 func TestAnInheritedDescriptorDoesNotPreventCopies(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "log")
 	fd, err := syscall.Open(log, syscall.O_WRONLY|syscall.O_CREAT, 0o600) // without O_CLOEXEC

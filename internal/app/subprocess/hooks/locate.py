@@ -120,6 +120,23 @@ def prepare() -> str:
     return ""
 
 
+def skip_taken_names() -> str:
+    """Advances the module tempfile to a name that is free.
+
+    Every run draws the same names, so it meets the files that earlier runs have left, and tempfile gives up after 20.
+    """
+    caller = sys._getframe(1)
+    if caller.f_globals.get("__name__") != "tempfile" or "file" not in caller.f_locals:
+        return ""
+    head, _, tail = os.fsdecode(caller.f_locals["file"]).rpartition(os.fsdecode(caller.f_locals["name"]))
+    names = caller.f_globals["_name_sequence"]
+    state = names.rng.getstate()
+    while os.path.lexists(head + next(names) + tail):
+        state = names.rng.getstate()
+    names.rng.setstate(state)
+    return ""
+
+
 def _execute(hook: str) -> None:
     with open(os.path.join(os.environ["HOLDFAST_PRIVATE"], hook), "rb") as source:
         exec(compile(source.read(), "<holdfast>", "exec"), {"__name__": "_holdfast_hook"})
