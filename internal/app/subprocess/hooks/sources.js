@@ -65,7 +65,11 @@ function hasLinesOf (path, script) {
   const text = read(path)
   if (text === undefined || !/\.[cm]?ts$/.test(path)) return script === text
   const lines = script.split('\n')
-  return text.split('\n').every((line, i) => Buffer.byteLength(line) === Buffer.byteLength(lines[i] ?? ''))
+  // Older releases put a space for each byte, and newer ones for each character.
+  return text.split('\n').every((line, i) => {
+    const stripped = lines[i] ?? ''
+    return line.length === stripped.length || Buffer.byteLength(line) === Buffer.byteLength(stripped)
+  })
 }
 
 /**
