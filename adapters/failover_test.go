@@ -20,7 +20,7 @@ var failoverRow = regexp.MustCompile("\\| ([a-z ]+) \\| `(\\S+)` \\| `(\\S+)` \\
 
 // failoverResults maps each result on the page to its violation.
 var failoverResults = map[string]string{
-	"passes": "", "two holders": "exclusion: broken", "lease lost": "lease: data-lost", "no grant": "liveness: no-grant",
+	"passes": "", "two holders": "exclusion: broken", "no grant": "liveness: no-grant",
 }
 
 // TestFailoverPageHolds runs every row of docs/findings/failover.md.

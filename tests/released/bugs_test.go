@@ -153,7 +153,7 @@ var bugs = []bug{
 		name: "django-q", software: "Django Q 1.0.2", report: github + "Koed00/django-q/issues/231",
 		what: "Two clusters both fire one schedule",
 		libraries: libraries{pip: "django-q==1.0.2 Django==3.2.25 psycopg2-binary==2.9.10 django-picklefield==3.1 " +
-			"arrow==0.17.0 blessed==1.20.0 " +
+			"arrow==0.17.0 blessed==1.20.0 setuptools==80.9.0 " +
 			"asgiref==3.14.0 python_dateutil==4.0.0 pytz==2026.6 six==1.17.0 sqlparse==0.6.1 " +
 			"tzdata==2026.6 wcwidth==0.9.6"},
 		args: []string{
