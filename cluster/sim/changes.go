@@ -71,7 +71,7 @@ func (n *node) dispatch(peer *replyWriter, name string, args, keys []string) {
 		return
 	}
 	run := n.runMiniredis
-	if peer.Resp3 && (name == "SPOP" && len(args) == 3 || name == "LMPOP" || name == "HRANDFIELD") {
+	if peer.Resp3 && (name == "SPOP" && len(args) == 3 || name == "HRANDFIELD") {
 		run = n.inResp3
 	}
 	if name[0] == 'Z' {

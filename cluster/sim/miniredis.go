@@ -45,9 +45,7 @@ func (n *node) inResp3(peer *replyWriter, args []string) {
 	n.runMiniredis(n.scratchPeer, args)
 	n.scratchPeer.Flush()
 	reply := n.scratch.String()
-	if rest, nothing := strings.CutPrefix(reply, "*-1"); nothing {
-		reply = "_" + rest
-	} else if rest, list := strings.CutPrefix(reply, "*"); list && strings.EqualFold(args[0], "SPOP") {
+	if rest, list := strings.CutPrefix(reply, "*"); list && strings.EqualFold(args[0], "SPOP") {
 		reply = "~" + rest
 	} else if strings.HasPrefix(reply, "%") {
 		reply = mapAsPairs(reply)

@@ -129,10 +129,6 @@ func (n *node) zset(peer *replyWriter, name string, args []string) {
 		fail(peer, problem)
 		return
 	}
-	if name == "ZMPOP" && peer.Resp3 {
-		n.inResp3(peer, strict)
-		return
-	}
 	if !answersScores(name, args) {
 		n.runMiniredis(peer, strict)
 		return
