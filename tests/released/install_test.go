@@ -22,9 +22,6 @@ func (l libraries) install(t testing.TB, driver string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if l.pip != "" && l.conda == "" {
-		l.conda = "python=3.11 pip" // these releases are older than today's Python, and some have no build for it
-	}
 	dir := filepath.Join(cache, "holdfast", "released", fmt.Sprintf("%s-%x", filepath.Base(driver), l.digest(driver)))
 	path := []string{filepath.Join(dir, "runtime", "bin"), filepath.Join(dir, "node_modules", ".bin"), os.Getenv("PATH")}
 	env := []string{

@@ -95,6 +95,9 @@ func (b bug) command(t *testing.T, program string, flags []string) (cmd *exec.Cm
 	}
 	cmd = exec.CommandContext(t.Context(), program, slices.Concat([]string{"test"}, flags, b.args)...)
 	cmd.Dir = filepath.Join("testdata", b.name)
+	if b.pip != "" && b.conda == "" {
+		b.conda = "python=3.11 pip" // these releases are older than today's Python, and some have no build for it
+	}
 	cmd.Env = append(os.Environ(), b.install(t, cmd.Dir)...)
 	return cmd, text.CausePage(string(b.cause))
 }
