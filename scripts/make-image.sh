@@ -45,13 +45,22 @@ root=$work/root
 mkdir -p "$root/bin" "$root/tmp" "$root/etc"
 chmod 1777 "$root/tmp"
 
-# with_libraries copies the libraries that a file loads to where it looks for
-# them: the real file, under the name that the loader asks for.
+# The image has no cache of the loader, through which this machine may find a
+# library anywhere. Without one, the loader still looks beside the C library.
+library_dir=$(ldd /bin/sh | sed -n 's/.*libc\.so[.0-9]* => \(.*\)\/[^/]* .*/\1/p')
+
+# with_libraries copies the libraries that a file loads, under the names that it
+# asks for. A name that is a path, as the loader's own is, keeps its place.
 with_libraries() {
-	ldd "$1" 2>/dev/null | sed -n 's/.*=> \(\/[^ ]*\) .*/\1/p; s/^[[:space:]]*\(\/[^ ]*\) .*/\1/p' | while read -r lib; do
-		[ -e "$root$lib" ] && continue
-		mkdir -p "$root$(dirname "$lib")"
-		cp -L "$lib" "$root$lib"
+	ldd "$1" 2>/dev/null | while read -r wanted _ found _; do
+		case $wanted:$found in
+		/*) found=$wanted target=$root$wanted ;;
+		*:/*) target=$root$library_dir/$wanted ;;
+		*) continue ;; # the kernel provides it
+		esac
+		[ -e "$target" ] && continue
+		mkdir -p "$(dirname "$target")"
+		cp -L "$found" "$target"
 	done
 }
 
