@@ -97,11 +97,26 @@ func (u Use) mayRenew() bool { return u.Access == nil || u.PTTL > 0 || u.Time !=
 // isTaken reports whether a use takes an element out of a key, as from a queue. Any worker may do that.
 func (u Use) isTaken() bool { return u.Access != nil && u.Verb.Has(trace.Take) }
 
+// queueRequests returns the requests that change a key from which workers take elements, or that empty any key. A
+// script does not show that it takes an element, except by taking the last.
+func queueRequests(t *trace.Trace) map[int]bool {
+	uses, isQueue, requests := usesOfKeys(t), map[trace.Location]bool{}, map[int]bool{}
+	for _, u := range lists.Filter(uses, Use.isTaken) {
+		isQueue[u.Location] = true
+	}
+	for _, u := range uses {
+		if u.removes() || (isQueue[u.Location] && u.changesKey()) {
+			requests[u.Event] = true
+		}
+	}
+	return requests
+}
+
 // learnExclusions returns what the runs show about each object, by its pattern.
 func learnExclusions(runs []*trace.Trace) map[string]*exclusion {
 	all, data := map[string]*exclusion{}, learnDataFields(runs)
 	for _, t := range runs {
-		withdrawn := withdrawnRequests(t)
+		withdrawn, movesJob := withdrawnRequests(t), queueRequests(t)
 		mayUseLock := func(u Use) bool {
 			isData := u.Access != nil && data[u.Key.Pattern].includes(u.Access)
 			return t.Events[u.Event].Worker <= t.Workers && !u.object().Key.IsZero() && !isData
@@ -110,6 +125,9 @@ func learnExclusions(runs []*trace.Trace) map[string]*exclusion {
 			first := slices.IndexFunc(uses, Use.changes)
 			if first < 0 || slices.ContainsFunc(uses, Use.isTaken) {
 				continue
+			}
+			if u := uses[first]; movesJob[u.Event] && u.creates() {
+				continue // the key lists a queue's jobs, and it is the queue that decides who works
 			}
 			pattern := uses[0].object().Key.Pattern
 			if all[pattern] == nil {
