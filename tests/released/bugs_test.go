@@ -89,7 +89,7 @@ var bugs = []bug{
 			"--workers", "2", "--for", "5s", "--setup", "node worker.js setup", "--once", `refunded order \d+`,
 			"--", "node", "worker.js",
 		},
-		plan: "0s,100ms/5s/w2/pause-after/3/1.5s", needsHelp: true, cause: "stale-read",
+		plan: "0s,100ms/5s/w2/pause-after/3/1.5s", needsHelp: true, cause: causes.Race,
 	},
 	{
 		name: "bullmq-close", software: "BullMQ 4.12.7", report: github + "taskforcesh/bullmq/issues/2258",
@@ -116,7 +116,7 @@ var bugs = []bug{
 		libraries:    libraries{npm: "bottleneck@2.19.5 redis@2.8.0"},
 		onRealServer: true,
 		args:         []string{"--workers", "2", "--once", `sent invoice \S+`, "--", "node", "job.js"},
-		plan:         "0s/57s/w1/restart/8/0s", cause: "script-not-reloaded", needsFullSearch: true,
+		plan:         "0s/57s/w1/restart/8/0s", cause: "script-not-reloaded",
 	},
 	{
 		name: "pgqueuer", software: "PgQueuer 0.26.0", report: github + "janbjorge/pgqueuer/issues/536",
