@@ -14,7 +14,7 @@ const panicsHere = "HOLDFAST_TEST_PANICS_HERE"
 func TestAPanicNamesItsPlan(t *testing.T) {
 	const cause = "error replies at SET in acquire"
 	if os.Getenv(panicsHere) != "" {
-		_, err := Exploration{Kit: kit, Lock: "unruly-panics-in-background", Seed: 1, keep: causes(cause)}.Run(t.Context())
+		_, err := Exploration{Executor: executor, Lock: "unruly-panics-in-background", Seed: 1, keep: causes(cause)}.Run(t.Context())
 		t.Fatalf("it survived: %v", err)
 	}
 	cmd := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")

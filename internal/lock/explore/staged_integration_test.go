@@ -17,7 +17,7 @@ func TestStagedPlansShowTheirBugs(t *testing.T) {
 		"renewal-stops-after-one-error": "stopped", "refusal-is-an-error": "late-notice",
 		"reference": "", "pubsub": "", "signal": "",
 	} {
-		if got := strings.Join(slices.Compact(shown(t, kit, name, isStaged)), " "); got != kind {
+		if got := strings.Join(slices.Compact(shown(t, executor, name, isStaged)), " "); got != kind {
 			t.Errorf("%s: %q, want %q", name, got, kind)
 		}
 	}

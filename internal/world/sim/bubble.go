@@ -33,5 +33,5 @@ func Bubble(f func()) (err error) {
 	return failed
 }
 
-// Settle waits until every other goroutine of the bubble is blocked, without advancing time.
-func Settle() { synctest.Wait() }
+// WaitIdle waits until every other goroutine of the bubble is blocked, without advancing time.
+func WaitIdle() { synctest.Wait() }

@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"testing"
@@ -21,7 +21,7 @@ func BenchmarkRun(b *testing.B) {
 	for _, noted := range []bool{false, true} {
 		b.Run(map[bool]string{false: "plain", true: "noted"}[noted], func(b *testing.B) {
 			for b.Loop() {
-				cfg, err := runs.Kit{}.Configure(s, lock, store.Job{Seed: 2}, "")
+				cfg, err := runs.Executor{}.Configure(s, lock, store.Job{Seed: 2}, "")
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -30,10 +30,10 @@ func BenchmarkRun(b *testing.B) {
 			}
 		})
 	}
-	_, h := runs.Kit{}.PlayScenario(b.Context(), s, lock, store.Job{Seed: 2})
+	_, h := runs.Executor{}.PlayScenario(b.Context(), s, lock, store.Job{Seed: 2})
 	b.Run("stacks", func(b *testing.B) {
 		for b.Loop() {
-			if _, err := callersOf(b.Context(), runs.Kit{}, s, lock, store.Job{Seed: 2}, h); err != nil {
+			if _, err := callersOf(b.Context(), runs.Executor{}, s, lock, store.Job{Seed: 2}, h); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"cmp"
@@ -27,7 +27,7 @@ func unexpected(run judge.Run) []checker.Result {
 
 // findCallers replays a run to find the calls that sent each command. It returns nil if the
 // run only probes the lock, or if it only shows design limits.
-func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+func findCallers(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job,
 	run judge.Run, h *history.History) *origins {
 	if j.Probe != "" {
 		return nil
@@ -42,18 +42,18 @@ func findCallers(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock 
 	// Which runs fit a budget must not depend on severities, so they do not affect the cost.
 	// Nor must they depend on whether an adapter reports stacks.
 	if hasCommand && lock.File == "" {
-		kit.Charge(h)
+		executor.Charge(h)
 	}
 	if !needed {
 		return nil
 	}
-	o, err := callersOf(ctx, kit, s, lock, j, h)
+	o, err := callersOf(ctx, executor, s, lock, j, h)
 	if err != nil {
 		why, _, _ := strings.Cut(err.Error(), "\n")
 		return &origins{unknown: why + "."}
 	}
 	if lock.File != "" && o.difference != "" {
-		noteIfNotReproducible(ctx, kit, s, lock, j, run, h)
+		noteIfNotReproducible(ctx, executor, s, lock, j, run, h)
 	}
 	return o
 }
@@ -63,9 +63,9 @@ const notReproducible = " This run is not reproducible: the same seed gave a dif
 
 // noteIfNotReproducible replays the run of an adapter as it was, because reporting source lines
 // may itself have changed it, and adds to its violations if it differs again.
-func noteIfNotReproducible(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) {
+func noteIfNotReproducible(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) {
 	j.Scenario, j.Lock = s.Name, lock.Name
-	again := kit.Record(ctx, s, lock, j)
+	again := executor.Record(ctx, s, lock, j)
 	if again == nil || ctx.Err() != nil || divergence.First(h.Events, again.Events) < 0 {
 		return
 	}

@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"slices"
@@ -15,7 +15,7 @@ import (
 func TestOnlyAnEarlierSuspicionIsBehindAHarm(t *testing.T) {
 	lock := flawed{steals: true}.spec()
 	lock.Name = "mine"
-	h := runs.Kit{}.Record(t.Context(), load(t, "slow-work"), lock, store.Job{Seed: 1})
+	h := runs.Executor{}.Record(t.Context(), load(t, "slow-work"), lock, store.Job{Seed: 1})
 	blamed := map[string]bool{}
 	for _, harm := range observedHarm(h) {
 		if _, isSeen := blamed[harm.Kind]; !isSeen && harm.check == checks.Exclusion {

@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"context"
@@ -44,10 +44,10 @@ func TestASuspicionThatCannotBeTriedIsNoPass(t *testing.T) {
 			}
 			return &cluster.Lost{What: want}
 		}}
-		kit := runs.Kit{Settle: Settle, Config: func(s *scenarios.Scenario, lock impl.Spec, j store.Job, _ string) (play.Config, error) {
+		executor := runs.Executor{Confirm: Suspicions, Config: func(s *scenarios.Scenario, lock impl.Spec, j store.Job, _ string) (play.Config, error) {
 			return play.Config{Scenario: s, Lock: lock, World: world, Seed: j.Seed}, nil
 		}}
-		run, _ := kit.PlayScenario(ctx, s, impl.Spec{Name: "forever", New: newLasting(takeForEver, dropIfMine)}, store.Job{Seed: 1})
+		run, _ := executor.PlayScenario(ctx, s, impl.Spec{Name: "forever", New: newLasting(takeForEver, dropIfMine)}, store.Job{Seed: 1})
 		cancel()
 		if run.Verdict == checker.Pass || !strings.Contains(run.Error, want) {
 			t.Errorf("%s: the verdict is %s, and the error %q", want, run.Verdict, run.Error)

@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"cmp"
@@ -40,8 +40,8 @@ type origins struct {
 }
 
 // callersOf replays the run that produced want, which takes as long as the original, to find the call
-// stack that sent each command. The other arguments are as in [runs.Kit.PlayScenario].
-func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+// stack that sent each command. The other arguments are as in [runs.Executor.PlayScenario].
+func callersOf(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job,
 	want *history.History) (*origins, error) {
 	if want == nil {
 		return nil, errors.New("cannot find callers: the run has no history")
@@ -50,7 +50,7 @@ func callersOf(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock im
 		return nil, fmt.Errorf("callers are known in the %s world only, and the run was on %s", cluster.Sim, j.World)
 	}
 	j.Scenario, j.Lock = s.Name, lock.Name
-	cfg, err := kit.Configure(s, lock, j, "")
+	cfg, err := executor.Configure(s, lock, j, "")
 	if err != nil {
 		return nil, err
 	}

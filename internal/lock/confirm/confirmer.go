@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"cmp"
@@ -25,14 +25,14 @@ import (
 
 // confirmer tests the suspicions of one run by replaying it with variations, called experiments.
 type confirmer struct {
-	ctx   context.Context
-	kit   runs.Kit
-	s     *scenarios.Scenario
-	lock  impl.Spec
-	job   store.Job
-	h     *history.History
-	facts *attribution.Trace
-	ttl   time.Duration
+	ctx      context.Context
+	executor runs.Executor
+	s        *scenarios.Scenario
+	lock     impl.Spec
+	job      store.Job
+	h        *history.History
+	facts    *attribution.Trace
+	ttl      time.Duration
 	// benign lists the suspicions that proved harmless in another run; see [Habits].
 	benign []string
 	// harm is the violations that callers saw in the original run.
@@ -56,11 +56,11 @@ type confirmer struct {
 }
 
 func newConfirmer(
-	ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+	ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job,
 	trace *attribution.Trace, h *history.History,
 ) *confirmer {
 	b := &confirmer{
-		ctx: ctx, kit: kit, s: s, lock: lock, job: j, h: h, facts: trace, ttl: h.Header.TTL, harm: indexHarm(trace, h),
+		ctx: ctx, executor: executor, s: s, lock: lock, job: j, h: h, facts: trace, ttl: h.Header.TTL, harm: indexHarm(trace, h),
 		benign:     strings.Split(j.Habits, "\n"),
 		shownByKey: map[string]*checker.Shown{}, outcomes: map[*checker.Shown]checker.Step{},
 		blockers: map[*checker.Shown][]*facts.Touch{}, behind: map[*checker.Shown][]string{},
@@ -164,14 +164,14 @@ func (b *confirmer) changed(change func(*scenarios.Scenario)) *scenarios.Scenari
 }
 
 func (b *confirmer) run(s *scenarios.Scenario) *history.History {
-	cfg, err := b.kit.Configure(s, b.lock, b.job, "")
+	cfg, err := b.executor.Configure(s, b.lock, b.job, "")
 	if err != nil {
 		return nil
 	}
 	if b.h.Header.Stopped == "" { // half an experiment would dismiss a suspicion of a run that can pass
 		cfg.StopEarly = nil
 	}
-	res := b.kit.Run(b.ctx, cfg)
+	res := b.executor.Run(b.ctx, cfg)
 	if errors.Is(res.Err, cluster.ErrLost) {
 		b.failure = cmp.Or(b.failure, res.Err)
 		return nil

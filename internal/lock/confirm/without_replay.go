@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 // confirmWithoutReplay tests the suspicions of a run that cannot be replayed. Harm in the run itself
 // confirms a suspicion. So does a confirmed violation of the same kind when the lock runs the same
 // scenario in the simulator. A check that has only unconfirmed suspicions becomes unknown.
-func confirmWithoutReplay(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) judge.Run {
+func confirmWithoutReplay(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) judge.Run {
 	var b *confirmer
 	var simulated judge.Run
 	why := "and the run cannot be replayed because its lock or scenario is not available"
@@ -26,12 +26,12 @@ func confirmWithoutReplay(ctx context.Context, kit runs.Kit, s *scenarios.Scenar
 			continue
 		}
 		if b == nil {
-			b = newConfirmer(ctx, kit, s, lock, j, judge.TraceOf(run, h), h)
+			b = newConfirmer(ctx, executor, s, lock, j, judge.TraceOf(run, h), h)
 			if lock.New != nil && !lock.Simulated() {
 				why = "and confirming it needs the simulator"
 			} else if lock.New != nil {
 				why = "and running the same scenario in the simulator shows no harm either"
-				simulated, _ = kit.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
+				simulated, _ = executor.PlayScenario(ctx, s, lock, runs.Simulated(j, run))
 			}
 		}
 		run.Checks[i] = judge.ConfirmWithoutReplay(r, func(v checker.Found) *checker.Shown {

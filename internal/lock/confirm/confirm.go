@@ -1,4 +1,4 @@
-// Package demonstrate confirms the violations that a server trace only suggests, and
+// Package confirm confirms the violations that a server trace only suggests, and
 // explains those that remain with a schedule and source lines.
 //
 // Some checks predict harm from the keys on a server: a key without an expiry will block the
@@ -14,7 +14,7 @@
 //
 // In a run with more than 20 faults, harm in the run itself is tried first. The replays for suspected bugs may then
 // have three times the run's events, and design limits are not replayed.
-package demonstrate
+package confirm
 
 import (
 	"cmp"
@@ -50,19 +50,19 @@ const (
 	leastReplayBudget    = 10_000
 )
 
-// Settle confirms or dismisses the suspicions of a checked run, except those that its scenario
-// expects. It is the usual value of [runs.Kit.Settle]. A confirmed suspicion stays a violation and
+// Suspicions confirms or dismisses the suspicions of a checked run, except those that its scenario
+// expects. It is the usual value of [runs.Executor.Confirm]. A confirmed suspicion stays a violation and
 // records its evidence; any other becomes a remark. The remaining violations get a schedule and
 // the lock's source lines.
 //
 // It keeps no state between runs, so a verdict does not depend on their order or on the number of
 // worker processes.
-func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) judge.Run {
+func Suspicions(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) judge.Run {
 	if cluster.World(run.World).Real() || lock.New == nil {
-		return confirmWithoutReplay(ctx, kit, s, lock, j, run, h)
+		return confirmWithoutReplay(ctx, executor, s, lock, j, run, h)
 	}
 	run, byLease := judge.ConfirmLease(run, h, verdict.SetupOf(s, lock), func() bool {
-		return newConfirmer(ctx, kit, s, lock, j, judge.TraceOf(run, h), h).leaseEndsInTime()
+		return newConfirmer(ctx, executor, s, lock, j, judge.TraceOf(run, h), h).leaseEndsInTime()
 	})
 	if byLease {
 		run.Errors = reports.Errors(h, run.Checks)
@@ -74,14 +74,14 @@ func Settle(ctx context.Context, kit runs.Kit, s *scenarios.Scenario, lock impl.
 			continue
 		}
 		if b == nil {
-			b = newConfirmer(ctx, kit, s, lock, j, judge.TraceOf(run, h), h)
+			b = newConfirmer(ctx, executor, s, lock, j, judge.TraceOf(run, h), h)
 			if n := slices.IndexFunc(run.Checks, func(c checker.Result) bool { return c.Name == checks.LossNotice }); n >= 0 {
 				b.noteUnnoticed(run.Checks[n].Violations)
 			}
 		}
 		run.Checks[i] = b.confirmCheck(r)
 	}
-	explain(run, h, b, findCallers(ctx, kit, s, lock, j, run, h))
+	explain(run, h, b, findCallers(ctx, executor, s, lock, j, run, h))
 	if b != nil && ctx.Err() != nil {
 		b.failure = play.ErrInterrupted
 	}

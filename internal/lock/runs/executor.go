@@ -17,9 +17,9 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Kit supplies what executing a job depends on: the locks, the worlds, and the confirmation of
+// Executor supplies what executing a job depends on: the locks, the worlds, and the confirmation of
 // suspicions. The zero value knows no lock by name and runs in the simulator.
-type Kit struct {
+type Executor struct {
 	// Find returns the named lock. Names returns all lock names that a scenario may use.
 	Find  func(name string) (impl.Spec, bool)
 	Names func() []string
@@ -30,9 +30,9 @@ type Kit struct {
 	// there are no real servers.
 	RemoveRemains func(dir string) error
 
-	// Settle confirms or dismisses the violations that the checks of a run only suspect; see
-	// package demonstrate. If it is nil, they are not tested and stay violations.
-	Settle func(context.Context, Kit, *scenarios.Scenario, impl.Spec, store.Job, judge.Run, *history.History) judge.Run
+	// Confirm confirms or dismisses the violations that the checks of a run only suspect; see
+	// package confirm. If it is nil, they are not tested and stay violations.
+	Confirm func(context.Context, Executor, *scenarios.Scenario, impl.Spec, store.Job, judge.Run, *history.History) judge.Run
 
 	// cost accumulates the cost of all runs for the current verdict. It is nil outside of a job.
 	cost *int
@@ -44,45 +44,45 @@ type Kit struct {
 	_ struct{} // named fields only
 }
 
-// Of returns a kit that resolves every name to the given lock.
-func Of(lock impl.Spec) Kit {
-	return Kit{Find: func(string) (impl.Spec, bool) { return lock, true }}
+// Of returns an executor that resolves every name to the given lock.
+func Of(lock impl.Spec) Executor {
+	return Executor{Find: func(string) (impl.Spec, bool) { return lock, true }}
 }
 
 // Lock returns the named lock, or an error that suggests the closest name.
-func (k Kit) Lock(name string) (impl.Spec, error) {
-	if k.Find != nil {
-		if s, ok := k.Find(name); ok {
+func (x Executor) Lock(name string) (impl.Spec, error) {
+	if x.Find != nil {
+		if s, ok := x.Find(name); ok {
 			return s, nil
 		}
 	}
 	hint := ""
-	if near := scenarios.Nearest(name, k.names()); near != "" {
+	if near := scenarios.Nearest(name, x.names()); near != "" {
 		hint = fmt.Sprintf("; did you mean %q?", near)
 	}
 	return impl.Spec{}, fmt.Errorf("there is no lock %q%s", name, hint)
 }
 
 // names returns the known lock names. If it returns nil, a scenario may name any lock.
-func (k Kit) names() []string {
-	if k.Names == nil {
+func (x Executor) names() []string {
+	if x.Names == nil {
 		return nil
 	}
-	return k.Names()
+	return x.Names()
 }
 
 // Configure returns the run configuration for a job, whose world writes its files to dir.
-func (k Kit) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
-	cfg, err := k.configure(fit(s, lock, j), lock, j, dir)
-	if j.Auto || s.Random != nil || k.confirmsRandom {
+func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
+	cfg, err := x.configure(fit(s, lock, j), lock, j, dir)
+	if j.Auto || s.Random != nil || x.confirmsRandom {
 		cfg.StopEarly = stopAtStorm
 	}
 	return cfg, err
 }
 
-func (k Kit) configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
-	if k.Config != nil {
-		return k.Config(s, lock, j, dir)
+func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
+	if x.Config != nil {
+		return x.Config(s, lock, j, dir)
 	}
 	if cluster.World(j.World).Real() {
 		return play.Config{}, fmt.Errorf("this program has only the simulator, and cannot run on %s", j.World)
@@ -110,13 +110,13 @@ func fit(s *scenarios.Scenario, lock impl.Spec, j store.Job) *scenarios.Scenario
 }
 
 // LoadScenario loads a scenario by its built-in name or the path of its YAML file.
-func (k Kit) LoadScenario(name string) (*scenarios.Scenario, error) {
+func (x Executor) LoadScenario(name string) (*scenarios.Scenario, error) {
 	if IsPath(name) {
 		text, err := scenarios.ReadText("scenario", name)
 		if err != nil {
 			return nil, err
 		}
-		return scenarios.ParseFor(name, text, k.names())
+		return scenarios.ParseFor(name, text, x.names())
 	}
 	return scenarios.Load(name)
 }
@@ -127,12 +127,12 @@ func IsPath(name string) bool {
 }
 
 // ScenarioOf returns the scenario of a job.
-func (k Kit) ScenarioOf(j store.Job) (*scenarios.Scenario, error) {
+func (x Executor) ScenarioOf(j store.Job) (*scenarios.Scenario, error) {
 	if j.Plan != "" {
 		return planjson.Decode(j.Plan)
 	}
 	if j.Inline != "" {
 		return scenarios.Parse(j.Scenario, []byte(j.Inline))
 	}
-	return k.LoadScenario(j.Scenario)
+	return x.LoadScenario(j.Scenario)
 }

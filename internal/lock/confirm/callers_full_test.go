@@ -1,6 +1,6 @@
 //go:build !small
 
-package demonstrate
+package confirm
 
 import (
 	"testing"

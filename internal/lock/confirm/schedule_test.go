@@ -1,4 +1,4 @@
-package demonstrate
+package confirm
 
 import (
 	"context"
@@ -32,7 +32,7 @@ func settled(t *testing.T, scenario string, lock impl.Spec) judge.Run {
 	t.Helper()
 	s := load(t, scenario)
 	s.Expect, lock.Name = nil, "mine"
-	run, _ := runs.Kit{Settle: Settle}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
 	if run.Error != "" {
 		t.Fatal(run.Error)
 	}
@@ -74,10 +74,10 @@ func wantSchedule(t *testing.T, run judge.Run, kind string, patterns ...string) 
 
 func TestScheduleEndsWithTheHarm(t *testing.T) {
 	wantSchedule(t, settled(t, "slow-work", impl.Spec{New: newLasting(takeIfFree, dropAny)}), checker.ForeignDelete,
-		`c1 EVAL lasting:orders -> 1, owner c1#1, TTL 10s @internal/lock/demonstrate/elsewhere_test.go:\d+`,
+		`c1 EVAL lasting:orders -> 1, owner c1#1, TTL 10s @internal/lock/confirm/elsewhere_test.go:\d+`,
 		`n1 c1's key lasting:orders expires`,
 		`c3 EVALSHA lasting:orders -> 1, owner c3#1`,
-		`> c1 EVAL lasting:orders -> 1, deletes c3's key @internal/lock/demonstrate/elsewhere_test.go:\d+`,
+		`> c1 EVAL lasting:orders -> 1, deletes c3's key @internal/lock/confirm/elsewhere_test.go:\d+`,
 		`c\d acquires the lock while c3 still holds it`)
 }
 
@@ -182,7 +182,7 @@ func TestLockFrames(t *testing.T) {
 		want  []string
 	}{
 		"a dependency":        {slices.Concat(client, []call{at("github.com/bsm/redislock", "obtain")}, adapter), []string{"redislock/f.go:1 obtain", "locks/f.go:1 Acquire"}},
-		"a nested package":    {slices.Concat(client, []call{at("go.acme.dev/kit/v2/lock", "Lock")}, adapter), []string{"kit/lock/f.go:1 Lock", "locks/f.go:1 Acquire"}},
+		"a nested package":    {slices.Concat(client, []call{at("go.acme.dev/executor/v2/lock", "Lock")}, adapter), []string{"executor/lock/f.go:1 Lock", "locks/f.go:1 Acquire"}},
 		"a wrapped socket":    {slices.Concat([]call{at("shop/net", "(*counted).Write")}, client, adapter), []string{"locks/f.go:1 Acquire"}},
 		"an unknown client":   {slices.Concat([]call{at("example.org/resp", "flush"), at("example.org/resp", "Do")}, adapter), []string{"locks/f.go:1 Acquire"}},
 		"no client library":   {slices.Concat([]call{at("fmt", "Fprintf"), at("shop/locks", "send")}, adapter), []string{"locks/f.go:1 send", "locks/f.go:1 Acquire"}},
