@@ -1,5 +1,5 @@
 name: holdfast gate
-description: Tests your distributed lock with pauses, partitions and lost replies, and fails on new findings
+description: Tests your distributed lock with pauses, partitions and lost replies, and fails on bugs
 branding:
   icon: lock
   color: blue
@@ -20,13 +20,12 @@ inputs:
     default: .
   args:
     description: >-
-      Additional arguments for holdfast gate. Pass --suite auto, which tests the lock and fails on bugs,
-      or --quick for a tenth of it. Without either, the gate may only compare runs with their scenarios' expectations.
+      Additional arguments for holdfast gate, such as --lock orders.yaml or --baseline known.json.
     default: ""
   quick:
     description: >-
-      true makes the tests of applications in "run" quick searches. Set it to github.event_name == 'pull_request',
-      and schedule the workflow at night for the full search.
+      true makes the gate, or the tests in "run", quick. Set it to github.event_name == 'pull_request',
+      and schedule the workflow at night for the whole suite.
     default: ""
   artifact:
     description: The name of the artifact that contains the reports
@@ -58,7 +57,10 @@ runs:
       run: |
         out="$RUNNER_TEMP/holdfast"
         mkdir -p "$out"
-        if [ -n "$RUN" ]; then
+        if [ -n "$RUN" ] && [ -n "$ARGS" ]; then
+          echo "holdfast: the inputs run and args cannot be used together: args is for the gate, which run replaces" >&2
+          exit 64
+        elif [ -n "$RUN" ]; then
           HOLDFAST_REPORTS="$out" exec bash -eo pipefail -c "$RUN"
         elif [ -f go.mod ]; then
           go build -o "$RUNNER_TEMP/locks" "$PROGRAM"
@@ -66,6 +68,7 @@ runs:
         else
           go build -C "$GITHUB_ACTION_PATH" -trimpath -o "$RUNNER_TEMP/locks" ./cmd/holdfast
         fi
+        case "${HOLDFAST_QUICK:-}" in 1 | true) ARGS="--quick $ARGS" ;; esac
         "$RUNNER_TEMP/locks" gate --out "$out/runs" -o "$out/gate.json" --junit "$out/gate.xml" $ARGS
     - uses: actions/upload-artifact@v6
       if: ${{ !cancelled() }} # especially when the gate has failed

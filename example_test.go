@@ -50,7 +50,7 @@ func (l orderLease) Release(ctx context.Context) error {
 // A complete lock. In a test, pass its constructor to [holdfast.Test]; here [holdfast.Config.Look]
 // runs it in the simulator to show what the automatic suite would do with it.
 func Example() {
-	lock, scenarios, err := holdfast.Config{Suite: holdfast.SuiteAuto, New: newOrderLock}.Look()
+	lock, scenarios, err := holdfast.Config{New: newOrderLock}.Look()
 	if err != nil {
 		fmt.Println(err)
 		return
@@ -75,7 +75,6 @@ func ExampleTestWith() {
 	// func TestOrderLock(t *testing.T)
 	_ = func(t *testing.T) {
 		holdfast.TestWith(t, holdfast.Config{
-			Suite:    holdfast.SuiteAuto,
 			New:      newOrderLock,
 			FailOn:   holdfast.SeverityAvailability,
 			Baseline: "testdata/accepted.json",
@@ -93,7 +92,7 @@ func ExampleExplore() {
 func ExampleExploreWith() {
 	// func TestOrderLockInDepth(t *testing.T)
 	_ = func(t *testing.T) {
-		holdfast.ExploreWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: newOrderLock, Exhaustive: true})
+		holdfast.ExploreWith(t, holdfast.Config{New: newOrderLock, Exhaustive: true})
 	}
 }
 
@@ -152,5 +151,5 @@ func ExampleCheck_handler() {
 
 func ExampleSuites() {
 	fmt.Println(holdfast.Suites())
-	// Output: [auto fenced lease quorum]
+	// Output: [auto]
 }

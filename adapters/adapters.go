@@ -96,7 +96,7 @@ var (
 func (l Language) Begin(name string) Start {
 	n := names{
 		Name: name, Word: strings.ReplaceAll(name, "-", "_"), Redisson: redissonVersion.FindStringSubmatch(embedded("java", "pom.xml"))[1],
-		Gate: "holdfast gate --suite auto --lock " + name + ".yaml --baseline " + name + ".baseline.json --quiet", Version: cmp.Or(l.Version, "0.0.0"),
+		Gate: "holdfast gate --lock " + name + ".yaml --baseline " + name + ".baseline.json --quiet", Version: cmp.Or(l.Version, "0.0.0"),
 	}
 	for part := range strings.FieldsFuncSeq(n.Word, func(r rune) bool { return r == '_' }) {
 		n.Class += strings.ToUpper(part[:1]) + part[1:]

@@ -15,7 +15,7 @@ func TestProgressOnATerminal(t *testing.T) {
 	for name, args := range map[string]string{
 		"run":     "run slow-work --lock release-without-owner-check --seeds 1500",
 		"matrix":  "matrix --scenario slow-work --lock release-without-owner-check --seeds 1500",
-		"gate":    "gate --suite quick --lock release-without-owner-check --seeds 400",
+		"gate":    "gate --lock release-without-owner-check --seeds 400",
 		"explore": "explore basic --depth 2 --budget 1m",
 	} {
 		const columns = 100

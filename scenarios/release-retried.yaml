@@ -5,7 +5,7 @@
 #   0.7  about now c2 releases and is answered with BUSY; again the second must work
 # A lock that forgets its token before the server has answered refuses the second release,
 # and its key stays until it expires. A lease need not allow two calls of Release, so the
-# suite auto counts nothing worse than that.
+# built-in suite counts nothing worse than that.
 name: release-retried
 about: A release is canceled and another fails, and each caller releases a second time.
 source: https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/

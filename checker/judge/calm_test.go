@@ -31,7 +31,7 @@ func TestCalmRunMustProveSomething(t *testing.T) {
 		"few grants, unread keys":   {[]*Run{runOf("calm", "coverage unknown", "lease unknown")}, ExitExpected},
 		"a bug elsewhere":           {[]*Run{vacuous("calm"), runOf("s", deleted)}, ExitViolation},
 	} {
-		for _, mode := range []Mode{ModeAuto, ModeTest, ModeExplore} {
+		for _, mode := range []Mode{ModeAuto, ModeExplore} {
 			r := evaluated(Report{Mode: mode, FailOn: checks.Bug, Baseline: baseline}, c.runs...)
 			if r.ExitCode != c.want {
 				t.Errorf("%s, in mode %s: exit code %d, want %d", name, mode, r.ExitCode, c.want)

@@ -99,11 +99,11 @@ type Mode string
 
 // The modes. All but ModeGate and ModeRandom have one finding per cause, not per violated check.
 const (
-	ModeGate    Mode = ""        // a gate of a fixed suite
-	ModeAuto    Mode = "auto"    // the automatic suite, in a gate or in go test
-	ModeTest    Mode = "test"    // a fixed suite in go test, where an inconclusive run is skipped
-	ModeExplore Mode = "explore" // like ModeTest, for a full fault search
-	ModeRandom  Mode = "random"  // the command run, for a scenario with a random nemesis
+	ModeGate      Mode = ""          // a gate of a suite file
+	ModeAuto      Mode = "auto"      // the automatic suite, in a gate or in go test
+	ModeScenarios Mode = "scenarios" // like ModeAuto, for scenarios that the user has named in go test
+	ModeExplore   Mode = "explore"   // a full fault search
+	ModeRandom    Mode = "random"    // the command run, for a scenario with a random nemesis
 )
 
 // State is the effect of a finding on the suite's result.

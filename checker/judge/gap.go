@@ -93,13 +93,22 @@ func (r *Report) gapState(g Gap) State {
 		return Known
 	case r.leavesUntested(g):
 		return New
-	case r.Mode == ModeTest, r.Mode == ModeExplore:
+	case r.toleratesGap(g):
 		return Tolerated
-	case r.Mode == ModeAuto && g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check),
-		r.Mode == ModeAuto && g.Check == CauseCheck:
-		return Tolerated // the run was judged, and one check found nothing to judge in it
 	}
 	return New
+}
+
+// toleratesGap reports whether a gap only means that one check found nothing to judge in a run that was judged.
+func (r *Report) toleratesGap(g Gap) bool {
+	isOneCheck := g.Check == CauseCheck || g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check)
+	switch r.Mode {
+	case ModeAuto, ModeExplore:
+		return isOneCheck
+	case ModeScenarios: // a scenario that the user has named must do what it is for
+		return isOneCheck && !slices.Contains([]string{checks.Coverage, checks.Exclusion, checks.Updates}, g.Check)
+	}
+	return false
 }
 
 // collectGaps lists what was not tested, with equal gaps merged, worst first. It needs the defects of each case.

@@ -16,7 +16,7 @@ func TestLocker(t *testing.T) {
 
 // TestBuggyLocker fails on purpose: a release deletes another client's lock.
 func TestBuggyLocker(t *testing.T) {
-	holdfast.Test(t, holdfast.SuiteAuto, locktest.NewBuggy)
+	holdfast.TestWith(t, holdfast.Config{New: locktest.NewBuggy})
 }
 
 // TestAvailability fails on purpose. It runs the full fault search and also fails on
@@ -29,5 +29,5 @@ func TestAvailability(t *testing.T) {
 
 // TestReference passes at that threshold: the reference lock cleans up after a lost reply.
 func TestReference(t *testing.T) {
-	holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: reference.New, FailOn: holdfast.SeverityAvailability})
+	holdfast.TestWith(t, holdfast.Config{New: reference.New, FailOn: holdfast.SeverityAvailability})
 }

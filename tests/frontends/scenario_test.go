@@ -22,7 +22,10 @@ var (
 // TestScenarioAnswersAgree runs one scenario with one seed through each front end that can do that.
 func TestScenarioAnswersAgree(t *testing.T) {
 	if path := os.Getenv(scenarioVariable); path != "" {
-		holdfast.TestWith(t, holdfast.Config{Scenarios: []string{path}, Seeds: 1, New: constructor()})
+		// Like run and a suite file, the test is to fail on every unexpected finding.
+		holdfast.TestWith(t, holdfast.Config{
+			Scenarios: []string{path}, Seeds: 1, New: constructor(), FailOn: holdfast.SeverityLimit,
+		})
 		return
 	}
 	for _, c := range []struct {

@@ -4,6 +4,7 @@ package frontends
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +16,7 @@ import (
 // TestSearchAnswersAgree runs the searches on one CPU. In a child process it is the user's test.
 func TestSearchAnswersAgree(t *testing.T) {
 	if os.Getenv(lockVariable) != "" {
-		holdfast.Test(t, holdfast.SuiteAuto, constructor())
+		holdfast.TestWith(t, holdfast.Config{New: constructor()})
 		return
 	}
 	t.Run("bug", func(t *testing.T) {
@@ -29,6 +30,9 @@ func TestSearchAnswersAgree(t *testing.T) {
 	})
 }
 
+// runCount matches the number of runs in a headline. A lock that probing rejects has none in go test.
+var runCount = regexp.MustCompile(`\(\d+ runs\)`)
+
 // bugs leaves out the less severe findings.
 func (a answer) bugs() answer {
 	a.findings = slices.DeleteFunc(slices.Clone(a.findings), func(f string) bool { return !strings.HasPrefix(f, "BUG ") })
@@ -40,19 +44,18 @@ func (a answer) bugs() answer {
 func verifySearches(t *testing.T, lock string, expected expectation, cpus string, programs ...string) {
 	t.Parallel()
 	env := []string{cpus, lockVariable + "=" + lock}
-	test := selfexec.Run(t, t.TempDir(), append(env, "HOLDFAST_SEED=1"), "-test.run=^TestSearchAnswersAgree$")
+	test := selfexec.Run(t, t.TempDir(), env, "-test.run=^TestSearchAnswersAgree$")
 	want := goTestAnswer(test).bugs()
 	want.pin(t, expected, test)
 	for _, program := range programs {
 		env := append(env, programVariable+"="+program)
-		gate := selfexec.Run(t, t.TempDir(), env, "gate", "--suite", "auto", "--lock", lock, "--seeds", "1", "--quiet", "--out", "")
+		gate := selfexec.Run(t, t.TempDir(), env, "gate", "--lock", lock, "--quiet", "--out", "")
 		commandAnswer(gate).verify(t, program+" gate", goTestAnswer(test), gate)
+		if got, want := runCount.FindString(gate.Stdout), runCount.FindString(test.Stdout); got != want && want != "" {
+			t.Errorf("%s gate has %s, and go test %s", program, got, want)
+		}
 
 		explore := selfexec.Run(t, t.TempDir(), env, "explore", lock, "--drawn", "0", "--params=false", "--quiet", "--out", "")
-		got := commandAnswer(explore).bugs()
-		if got.result == failed && len(got.findings) == 0 { // its threshold is the least severity, not bug
-			got.result = passed
-		}
-		got.verify(t, program+" explore", want, explore)
+		commandAnswer(explore).bugs().verify(t, program+" explore", want, explore)
 	}
 }

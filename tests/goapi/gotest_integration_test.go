@@ -19,12 +19,8 @@ import (
 
 // TestSuiteScenariosExist verifies that every scenario of a suite exists, and has a workload for a mutex.
 func TestSuiteScenariosExist(t *testing.T) {
-	for _, suite := range holdfast.Suites() {
-		c := holdfast.Config{Suite: suite, New: basic.New}
-		if suite == holdfast.SuiteQuorum {
-			c.New = redsync.New
-		}
-		_, names, err := c.Look()
+	for suite, build := range map[string]impl.New{"one node": basic.New, "fences": reference.New, "quorum": redsync.New} {
+		_, names, err := holdfast.Config{New: build}.Look()
 		if err != nil || len(names) == 0 {
 			t.Errorf("%s has %d scenarios: %v", suite, len(names), err)
 		}
@@ -48,7 +44,6 @@ func TestAutoFitsTheLock(t *testing.T) {
 		"permits":  {holdfast.Config{New: semaphore.New}, "permits", "readers-and-writers"},
 		"declared": {holdfast.Config{New: rwlock.New, Reentrant: true}, "reentry", "fair-queue-impatient"},
 	} {
-		c.config.Suite = holdfast.SuiteAuto
 		if _, names, err := c.config.Look(); err != nil || !slices.Contains(names, c.has) || slices.Contains(names, c.hasNot) {
 			t.Errorf("%s: %q, want %s and not %s (%v)", name, names, c.has, c.hasNot, err)
 		}

@@ -30,14 +30,14 @@ func TestScenariosFromFiles(t *testing.T) {
 
 func TestConfigurationErrors(t *testing.T) {
 	for want, c := range map[string]holdfast.Config{
-		`there is no suite "leese": use one of ["auto" "fenced" "lease" "quorum"]`: {Suite: "leese", New: basic.New},
+		`there is no suite "lease": leave Config.Suite out`: {Suite: "lease", New: basic.New},
 		"slow-work":        {Scenarios: []string{"slow-wrok"}, New: basic.New},
 		"no such file":     {Scenarios: []string{"./nowhere.yaml"}, New: basic.New},
-		"keep one of them": {Suite: holdfast.SuiteLease, Scenarios: []string{"calm"}, New: basic.New},
+		"keep one of them": {Suite: holdfast.SuiteAuto, Scenarios: []string{"calm"}, New: basic.New},
 		"the lock could not be built: no config file":                 {New: func(holdfast.Env) (holdfast.Lock, error) { return nil, errors.New("no config file") }},
 		"neither a lock nor an error":                                 {New: func(holdfast.Env) (holdfast.Lock, error) { return nil, nil }},
 		"every acquire failed: I never do":                            {New: func(holdfast.Env) (holdfast.Lock, error) { return never{}, nil }},
-		"this lock uses one node, n1, but is tested as a quorum lock": {Suite: holdfast.SuiteQuorum, New: basic.New},
+		"this lock uses one node, n1, but is tested as a quorum lock": {Quorum: true, New: basic.New},
 	} {
 		if _, _, err := c.Look(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

@@ -25,15 +25,19 @@ func TestHeadlineClaimsOnlyWhatRan(t *testing.T) {
 		t.Fatal(err)
 	}
 	both := unmet + string(filepath.ListSeparator) + "calm"
-	for _, c := range []struct{ scenarios, subtest, want, not string }{
-		{unmet, "", "NOT TESTED  no run was conclusive", "PASSED"},
-		{both, "", "PASSED  no bugs found", partial},
-		{both, "/calm", partial, "NOT TESTED"},
+	for _, c := range []struct {
+		scenarios, subtest string
+		passes             bool
+		want, not          string
+	}{
+		{unmet, "", false, "UNKNOWN  not fully tested", "PASSED"},
+		{both, "", false, "--- FAIL: " + t.Name() + "/unmet", partial},
+		{both, "/calm", true, partial, "NOT TESTED"},
 	} {
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$"+c.subtest)
 		cmd.Env = append(os.Environ(), variable+"="+c.scenarios)
 		out, err := cmd.CombinedOutput()
-		if err != nil || !strings.Contains(string(out), c.want) || strings.Contains(string(out), c.not) {
+		if (err == nil) != c.passes || !strings.Contains(string(out), c.want) || strings.Contains(string(out), c.not) {
 			t.Errorf("%s%s: %v, want %q and not %q in:\n%s", c.scenarios, c.subtest, err, c.want, c.not, out)
 		}
 	}

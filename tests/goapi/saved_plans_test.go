@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/reference"
 )
@@ -24,7 +25,8 @@ var replayPattern = regexp.MustCompile(`Replay: HOLDFAST_SEED=1 go test -tags \S
 func TestFailingPlansAreSaved(t *testing.T) {
 	if lock := os.Getenv(savingVariable); lock != "" {
 		t.Setenv("HOLDFAST_TESTDATA", "")
-		holdfast.Test(t, holdfast.SuiteLease, map[string]func(holdfast.Env) (holdfast.Lock, error){"buggy": basic.New, "fixed": reference.New}[lock])
+		build := map[string]impl.New{"buggy": basic.New, "fixed": reference.New}[lock]
+		holdfast.TestWith(t, holdfast.Config{New: build, FailOn: holdfast.SeverityAvailability})
 		return
 	}
 	dir := t.TempDir()
@@ -34,7 +36,7 @@ func TestFailingPlansAreSaved(t *testing.T) {
 	}
 	test := func(lock, pattern string, passes bool, want ...string) string {
 		t.Helper()
-		cmd := exec.Command(self, "-test.run="+pattern, "-test.v", "-test.short")
+		cmd := exec.Command(self, "-test.run="+pattern, "-test.v")
 		cmd.Dir, cmd.Env = dir, append(os.Environ(), savingVariable+"="+lock)
 		out, err := cmd.CombinedOutput()
 		for _, text := range want {

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/pubsub"
 	"github.com/holdfast-io/holdfast/impl/signal"
 	"github.com/holdfast-io/holdfast/impl/transaction"
-	"github.com/holdfast-io/holdfast/scenarios"
+	"github.com/holdfast-io/holdfast/internal/lock/auto"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/typical"
 )
@@ -22,6 +22,7 @@ import (
 func TestNotifyingLocksAreNotAccused(t *testing.T) {
 	// These locks neither extend a lease nor read the time of day.
 	untestable := []string{"extend-too-late", "client-clock-ahead", "client-clock-back"}
+	withEveryFeature := impl.Spec{WallClock: true, Abilities: []string{impl.AbilityExtend, impl.AbilityLost}}
 	for name, c := range map[string]struct {
 		build   impl.New
 		unknown []string
@@ -31,7 +32,7 @@ func TestNotifyingLocksAreNotAccused(t *testing.T) {
 		"signal":      {signal.New, untestable},
 		"pubsub":      {pubsub.New, untestable},
 	} {
-		for _, scenario := range scenarios.LeaseSuite() {
+		for _, scenario := range auto.Survivable(withEveryFeature) {
 			t.Run(name+"/"+scenario, func(t *testing.T) {
 				want := checker.Pass
 				if slices.Contains(c.unknown, scenario) {

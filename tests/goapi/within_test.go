@@ -28,7 +28,8 @@ func TestWithin(t *testing.T) {
 	}{
 		{"unsafe", holdfast.Config{New: redlock.New, Quorum: true, Within: file},
 			false, `Config.Scenarios to "` + saved},
-		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1},
+		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1,
+			FailOn: holdfast.SeverityLimit},
 			false, "updates: lost-update"},
 		{"longer TTL", holdfast.Config{New: basic.New, Within: file, TTL: 12 * time.Second}, true, "NO HARM FOUND"},
 		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}},

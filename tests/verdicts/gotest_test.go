@@ -61,6 +61,10 @@ func replayInGoTest(t *testing.T, e known.Entry, w known.Witness, plan []byte) (
 		env, subtest = append(env, "HOLDFAST_TESTDATA="+dir), "saved-witness"
 	}
 	o := goTest(t, e, "^"+subtest+"$", env)
+	if strings.Contains(o.Stdout, "not run: the saved plan") { // a replay whose fault is not triggered is unknown
+		o.Code = 0
+		return o, subtestSkipped
+	}
 	if m := subtestLine.FindStringSubmatch(o.Stdout); m != nil {
 		return o, subtestResult(m[1])
 	}

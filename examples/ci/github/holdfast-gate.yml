@@ -31,7 +31,7 @@ jobs:
       - run: go install github.com/holdfast-io/holdfast/cmd/holdfast@latest
       # Only the last job reports, so that findings are not reported twice.
       - run: >-
-          holdfast gate --suite auto --lock orders.yaml
+          holdfast gate --lock orders.yaml
           --shard "${{ matrix.shard }}/${{ strategy.job-total }}" --budget 10m
           --annotations=false --summary "" -o "shard-${{ matrix.shard }}.json"
       - uses: actions/upload-artifact@v6

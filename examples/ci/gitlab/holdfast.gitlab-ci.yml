@@ -14,7 +14,7 @@ holdfast:
     - export HOLDFAST_COMMAND="go run $PROGRAM" # for the replay commands in reports
     - mkdir -p holdfast
     - >-
-      "$locks" gate --suite auto --out holdfast/runs -o holdfast/gate.json --junit holdfast/gate.xml
+      "$locks" gate --out holdfast/runs -o holdfast/gate.json --junit holdfast/gate.xml
       --code-quality holdfast/quality.json --summary holdfast/summary.md
   artifacts:
     when: always # especially when the gate has failed

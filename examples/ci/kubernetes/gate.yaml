@@ -1,26 +1,14 @@
-# Runs a gate as an Indexed Job, one shard per pod. The image needs the holdfast binary
-# and a shell. When the job ends, merge.yaml merges the results from a volume that all
-# pods share and that outlives the job. Each result carries the job's uid, so that
-# merge.yaml can reject older ones. To rerun the gate, delete the job and apply this
-# file again.
+# Runs a gate as an Indexed Job, one shard per pod. Set LOCK below to the lock that you
+# test: the path of its file in the image, or its name in your own program. Until then the
+# job fails with a usage error. The image needs that lock, the holdfast binary and a shell.
 #
-# A suite file only compares runs with their scenarios' expectations. To judge a lock,
-# replace --config below with --suite auto --lock LOCK.
+# When the job ends, merge.yaml merges the results from a volume that all pods share and
+# that outlives the job. Each result carries the job's uid, so that merge.yaml can reject
+# older ones. To rerun the gate, delete the job and apply this file again.
 #
 # Exit codes 10 (new finding) and 64 (usage error) fail the job without a retry. 11
 # (unknown) fails its shard immediately, because a retry would give the same result. 12
 # (harness error) is retried.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: holdfast-suite
-data:
-  holdfast.yaml: |
-    name: cluster
-    seeds: 20
-    runs:
-      - locks: [basic, redlock, reference]
----
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -70,7 +58,7 @@ spec:
           command: [/bin/sh, -c]
           args:
             - >-
-              exec holdfast gate --config /suite/holdfast.yaml
+              exec holdfast gate --lock "$LOCK"
               --shard "$((JOB_COMPLETION_INDEX + 1))/4" --run-id "$GATE_RUN"
               --out /tmp/runs -o "/results/shard-$((JOB_COMPLETION_INDEX + 1)).json"
           env:
@@ -78,19 +66,16 @@ spec:
               valueFrom:
                 fieldRef: # the job's uid, which all its pods share
                   fieldPath: metadata.labels['batch.kubernetes.io/controller-uid']
+            - name: LOCK
+              value: ""
           resources:
             requests:
               cpu: "1"
               memory: 512Mi
           volumeMounts:
-            - name: suite
-              mountPath: /suite
             - name: results
               mountPath: /results
       volumes:
-        - name: suite
-          configMap:
-            name: holdfast-suite
         - name: results
           persistentVolumeClaim:
             claimName: holdfast-results

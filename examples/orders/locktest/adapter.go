@@ -15,7 +15,7 @@ import (
 )
 
 // Orders configures the lock for go test and for the command line.
-var Orders = holdfast.Config{Name: "orders", Suite: holdfast.SuiteAuto, New: New}
+var Orders = holdfast.Config{Name: "orders", New: New}
 
 type locker interface {
 	Lock(ctx context.Context) (token string, err error)

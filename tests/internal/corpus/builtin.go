@@ -26,11 +26,11 @@ func libraries() []known.Entry {
 		seeds = 3
 	}
 	return known.OfKind(known.GoLock, []known.Entry{
-		{Name: "reference", Config: holdfast.Config{Suite: holdfast.SuiteFenced, New: reference.New, Seeds: seeds}, Want: known.Want{Conclusive: true}},
+		{Name: "reference", Config: holdfast.Config{FailOn: holdfast.SeverityAvailability, New: reference.New, Seeds: seeds}, Want: known.Want{Conclusive: true}},
 		{
 			// Its clean-up leaves votes behind on stalled nodes. The path is from a package in tests.
 			Name:   "redsync with a baseline",
-			Config: holdfast.Config{Suite: holdfast.SuiteQuorum, New: redsync.New, Seeds: seeds, Baseline: "../../" + Testdata + "redsync.baseline.json"},
+			Config: holdfast.Config{New: redsync.New, Seeds: seeds, Baseline: "../../" + Testdata + "redsync.baseline.json"},
 			Want: known.Want{Conclusive: true, Skips: []string{ // accepted in the baseline
 				"search/orphan-after-a-canceled-context-before-release",
 				"search/orphan-after-stall-of-the-other-nodes-at-SET-in-acquire",
@@ -40,7 +40,7 @@ func libraries() []known.Entry {
 		},
 		{
 			Name:   "redislock",
-			Config: holdfast.Config{Suite: holdfast.SuiteAuto, New: redislock.New},
+			Config: holdfast.Config{New: redislock.New},
 			Want: known.Want{
 				Prints: []string{
 					"PASSED  no bugs found", "AVAILABILITY  a failed acquire leaves the lock taken", "LIMIT         no renewal",
@@ -51,7 +51,7 @@ func libraries() []known.Entry {
 		},
 		{
 			Name:   "redislock with a lower threshold",
-			Config: holdfast.Config{Suite: holdfast.SuiteAuto, Seeds: 1, FailOn: holdfast.SeverityAvailability, New: redislock.New},
+			Config: holdfast.Config{Seeds: 1, FailOn: holdfast.SeverityAvailability, New: redislock.New},
 			Twin:   "redislock",
 			Want: known.Want{
 				Finding: "orphans: orphan",

@@ -1,6 +1,6 @@
 // Command locks is holdfast's command line for the orders lock:
 //
-//	go run ./cmd/locks gate --suite auto
+//	go run ./cmd/locks gate
 package main
 
 import (

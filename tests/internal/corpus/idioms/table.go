@@ -31,16 +31,22 @@ func Entries() []known.Entry {
 // stepOfOverlap is part of the schedule of two holders.
 const stepOfOverlap = "acquires the lock while"
 
-func leaseSuite(build impl.New) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteLease, New: build}
+// available returns a test that an availability issue fails too.
+func available(build impl.New) holdfast.Config {
+	return holdfast.Config{FailOn: holdfast.SeverityAvailability, New: build}
+}
+
+// overrunning returns a test that fails if the lock does not renew its leases.
+func overrunning(build impl.New) holdfast.Config {
+	return holdfast.Config{Scenarios: []string{"slow-work"}, FailOn: holdfast.SeverityLimit, New: build}
 }
 
 var locks = []known.Entry{
-	{Name: "no clean-up", Config: leaseSuite(withoutCleanUp), Want: known.Want{Finding: "orphans: orphan"}, Twin: "reference"},
+	{Name: "no clean-up", Config: available(withoutCleanUp), Want: known.Want{Finding: "orphans: orphan"}, Twin: "reference"},
 	{
 		// An owner that is a connection cannot clean up after losing it.
 		Name: "no clean-up by a connection",
-		Config: leaseSuite(func(env holdfast.Env) (holdfast.Lock, error) {
+		Config: available(func(env holdfast.Env) (holdfast.Lock, error) {
 			c := env.Nodes[0].Client(env.Nodes[0].Options())
 			defer c.Close()
 			c.ClientID(env.Context)
@@ -49,7 +55,7 @@ var locks = []known.Entry{
 	},
 	{
 		Name: "loss reported at the end of the lease",
-		Config: leaseSuite(func(env holdfast.Env) (holdfast.Lock, error) {
+		Config: available(func(env holdfast.Env) (holdfast.Lock, error) {
 			return mutant.New(env, mutant.Mistakes{RefusalIsAnError: true})
 		}),
 	},
@@ -76,7 +82,7 @@ var tests = []known.Entry{
 	{
 		Name: "another store without real servers",
 		Test: func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, New: basic.New, Store: "etcd"})
+			holdfast.TestWith(t, holdfast.Config{New: basic.New, Store: "etcd"})
 		},
 		Want: known.Want{
 			Fails:  true,
@@ -113,7 +119,10 @@ var tests = []known.Entry{
 		Name: "a baseline in a missing directory",
 		Test: func(t *testing.T) {
 			t.Setenv("HOLDFAST_ACCEPT", "1")
-			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New, Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json")})
+			holdfast.TestWith(t, holdfast.Config{
+				Scenarios: []string{"slow-work"}, New: basic.New, FailOn: holdfast.SeverityLimit,
+				Baseline: filepath.Join(t.TempDir(), "testdata", "accepted.json"),
+			})
 		},
 		Want: known.Want{
 			Prints: []string{"accepted.json: findings accepted: 1, new: 1", "ACCEPTED LIMIT  no renewal", stepOfOverlap},
@@ -134,7 +143,7 @@ var tests = []known.Entry{
 		Name: "a known bug at a second site",
 		Test: func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "accepted.json")
-			config := holdfast.Config{Suite: holdfast.SuiteAuto, Baseline: path}
+			config := holdfast.Config{Baseline: path}
 			t.Setenv("HOLDFAST_ACCEPT", "1")
 			config.New = deleting(false)
 			holdfast.TestWith(t, config)
@@ -148,9 +157,9 @@ var tests = []known.Entry{
 		},
 	},
 	{
-		Name: "FailOn raises the threshold",
+		Name: "a design limit in a named scenario",
 		Test: func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, FailOn: holdfast.SeverityAvailability, New: basic.New})
+			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New})
 		},
 		Want: known.Want{
 			Prints: []string{"LIMIT         no renewal"},
@@ -159,7 +168,7 @@ var tests = []known.Entry{
 	{
 		Name: "an unknown severity",
 		Test: func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{Suite: holdfast.SuiteAuto, FailOn: "bugs", New: basic.New})
+			holdfast.TestWith(t, holdfast.Config{FailOn: "bugs", New: basic.New})
 		},
 		Want: known.Want{
 			Fails:  true,
@@ -169,7 +178,7 @@ var tests = []known.Entry{
 	{
 		Name: "a hundred permits",
 		Test: func(t *testing.T) {
-			holdfast.Test(t, holdfast.SuiteLease, func(env holdfast.Env) (holdfast.Lock, error) {
+			holdfast.Test(t, holdfast.SuiteAuto, func(env holdfast.Env) (holdfast.Lock, error) {
 				return semaphore.NewWithSettings(env, semaphore.Settings{Permits: 100})
 			})
 		},
@@ -182,7 +191,7 @@ var tests = []known.Entry{
 	{
 		Name: "nil for a refusal",
 		Test: func(t *testing.T) {
-			holdfast.Test(t, holdfast.SuiteLease, func(holdfast.Env) (holdfast.Lock, error) { return nilLease{}, nil })
+			holdfast.Test(t, holdfast.SuiteAuto, func(holdfast.Env) (holdfast.Lock, error) { return nilLease{}, nil })
 		},
 		Want: known.Want{
 			Fails:  true,
@@ -367,7 +376,7 @@ var tests = []known.Entry{
 			for _, name := range []string{"one", "two (2)", "two (2)"} {
 				t.Run(name, func(t *testing.T) {
 					holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: reference.New})
-					holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: basic.New})
+					holdfast.TestWith(t, overrunning(basic.New))
 				})
 			}
 		},
@@ -382,10 +391,10 @@ var tests = []known.Entry{
 	{
 		Name: "unseeded randomness",
 		Test: func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"slow-work"}, New: BeforeAcquire(basic.New, func(context.Context, holdfast.Env) error {
+			holdfast.TestWith(t, overrunning(BeforeAcquire(basic.New, func(context.Context, holdfast.Env) error {
 				time.Sleep(rand.N(100 * time.Millisecond))
 				return nil
-			})})
+			})))
 		},
 		Want: known.Want{
 			Fails:  true,

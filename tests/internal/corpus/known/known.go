@@ -19,7 +19,7 @@ const (
 	GoTest Kind = "test"
 	// Mutant runs a built-in lock with one bug, and its original, in one scenario.
 	Mutant Kind = "mutant"
-	// BuiltIn runs a built-in lock with holdfast gate --suite auto.
+	// BuiltIn runs a built-in lock with holdfast gate.
 	BuiltIn Kind = "builtin"
 	// Adapter does the same for a lock in Python.
 	Adapter Kind = "adapter"
@@ -38,8 +38,8 @@ type Entry struct {
 
 	// Config is the subject of a GoLock.
 	Config holdfast.Config
-	// Short runs its search with -short, and Subtests limits it to the subtests that match.
-	Short    bool
+	// OneSeed runs its search with one seed, and Subtests limits it to the subtests that match.
+	OneSeed  bool
 	Subtests string
 	// Test is the subject of a GoTest.
 	Test func(*testing.T)

@@ -15,23 +15,22 @@ func Entries() []known.Entry {
 	all := known.OfKind(known.GoLock, slices.Concat(published, rare))
 	for i := range all {
 		e := &all[i]
-		e.Short = !e.Sound()
+		e.OneSeed = !e.Sound()
 		if i >= len(published) {
-			e.Short, e.Subtests, e.Want.First = true, "^(search|threads-at-once)$", !e.Sound()
+			e.OneSeed, e.Subtests, e.Want.First = true, "^(search|threads-at-once)$", !e.Sound()
 		}
 	}
 	return all
 }
 
-func on(suite string, change func(*lock)) holdfast.Config {
-	return holdfast.Config{Suite: suite, New: func(env holdfast.Env) (holdfast.Lock, error) {
+// leased returns the test of a lock. Some of the reported bugs cost only availability, so that fails it too.
+func leased(change func(*lock)) holdfast.Config {
+	return holdfast.Config{FailOn: holdfast.SeverityAvailability, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		k := open(env)
 		change(k)
 		return k, nil
 	}}
 }
-
-func leased(change func(*lock)) holdfast.Config { return on(holdfast.SuiteLease, change) }
 
 func inOrder(change func(*lock)) holdfast.Config {
 	c := leased(change)
@@ -46,8 +45,8 @@ func nested(change func(*lock)) holdfast.Config {
 }
 
 func onQuorum(change func(*lock)) holdfast.Config {
-	c := on(holdfast.SuiteQuorum, change)
-	c.Drift = 0.02
+	c := leased(change)
+	c.Quorum, c.Drift = true, 0.02
 	return c
 }
 
@@ -91,7 +90,7 @@ var published = []known.Entry{
 	{Name: "record with an end", Config: leased(record)},
 	{Name: "record with an end and a long TTL", Config: leased(longRecord)},
 	{Name: "one hash for all names", Config: leased(register)},
-	{Name: "record with a fence", Config: on(holdfast.SuiteFenced, counted)},
+	{Name: "record with a fence", Config: leased(counted)},
 	{Name: "record freed by name", Config: leased(freedByName), Twin: "record with an end", Want: finds(secondHolder), Source: "https://github.com/lukas-krecan/ShedLock/issues/74"},
 	{Name: "end in whole seconds", Config: leased(wholeSeconds), Twin: "record with an end", Want: finds(`validity: |` + secondHolder), Source: "https://github.com/redis/redis-py/issues/370"},
 	{Name: "janitor", Config: leased(swept("seen"))},

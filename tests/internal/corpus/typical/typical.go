@@ -52,11 +52,11 @@ const (
 )
 
 func fixedConfig(b bug) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) { return newFixedLock(env, b), nil }}
+	return holdfast.Config{New: func(env holdfast.Env) (holdfast.Lock, error) { return newFixedLock(env, b), nil }}
 }
 
 func retriedConfig(b bug) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, FailOn: holdfast.SeverityAvailability, New: fixedConfig(b).New}
+	return holdfast.Config{FailOn: holdfast.SeverityAvailability, New: fixedConfig(b).New}
 }
 
 // releasedOnce is a test of a sound lock whose second Release calls again.
@@ -69,37 +69,37 @@ func releasedOnce(name string, again func() error, prints string) known.Entry {
 }
 
 func extendedConfig(b bug) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) { return newExtendedLock(env, b), nil }}
+	return holdfast.Config{New: func(env holdfast.Env) (holdfast.Lock, error) { return newExtendedLock(env, b), nil }}
 }
 
 // renewedConfig declares Renews, or a lock that lets its leases end and reports that would pass too.
 func renewedConfig(b bug) holdfast.Config {
 	return holdfast.Config{
-		Suite: holdfast.SuiteAuto, FailOn: holdfast.SeverityAvailability, Renews: true,
+		FailOn: holdfast.SeverityAvailability, Renews: true,
 		New: func(env holdfast.Env) (holdfast.Lock, error) { return newRenewedLock(env, b), nil },
 	}
 }
 
 func slotConfig(b bug) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+	return holdfast.Config{New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return &slotLock{renewedLock: newRenewedLock(env, b)}, nil
 	}}
 }
 
 func subscribedConfig(b bug) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+	return holdfast.Config{New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return subscribedLock{newFixedLock(env, b)}, nil
 	}}
 }
 
 func interruptedConfig(b bug, waits waiting) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+	return holdfast.Config{New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return interruptedLock{subscribedLock{newFixedLock(env, b)}, waits}, nil
 	}}
 }
 
 func watchedConfig(b bug) holdfast.Config {
-	return holdfast.Config{Suite: holdfast.SuiteAuto, New: func(env holdfast.Env) (holdfast.Lock, error) {
+	return holdfast.Config{New: func(env holdfast.Env) (holdfast.Lock, error) {
 		return watchedLock{newFixedLock(env, b)}, nil
 	}}
 }
@@ -109,7 +109,7 @@ func causedBy(finding, code string) known.Want {
 }
 
 func fixed(name string, b bug, want known.Want) known.Entry {
-	return known.Entry{Name: name, Config: fixedConfig(b), Short: true, Want: want, Twin: fixedTwin}
+	return known.Entry{Name: name, Config: fixedConfig(b), OneSeed: true, Want: want, Twin: fixedTwin}
 }
 
 func renewed(name string, b bug, want known.Want) known.Entry {
@@ -165,7 +165,7 @@ func locks() []known.Entry {
 		{Name: closedTwin + " in Subscribe", Config: interruptedConfig(none, afterSubscribe),
 			Want: known.Want{Conclusive: true}},
 		{Name: "closed waiter takes a timeout for a grant", Config: interruptedConfig(timeoutTakenForGrant, inReceive),
-			Short: true, Subtests: "(short-patience|node-stall)",
+			OneSeed: true, Subtests: "(short-patience|node-stall)",
 			Twin: closedTwin + " in Receive", Want: known.Want{Finding: "exclusion: broken"}},
 
 		{Name: watchedTwin, Config: watchedConfig(none), Want: known.Want{Conclusive: true}},

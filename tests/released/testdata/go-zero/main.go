@@ -18,7 +18,7 @@ import (
 
 func main() {
 	logx.Disable()
-	cli.Main(holdfast.Config{Name: "go-zero", Suite: holdfast.SuiteAuto, New: newLock})
+	cli.Main(holdfast.Config{Name: "go-zero", New: newLock})
 }
 
 var stores atomic.Int64

@@ -1,8 +1,11 @@
-package gate
+// Package suitefile reads holdfast.yaml, which has a suite of runs for locks, the options of an application's test,
+// or both.
+package suitefile
 
 import (
 	"cmp"
 	_ "embed" // the schema
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -14,13 +17,11 @@ import (
 	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/core/files/yamlfile"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/lock/gate"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
-
-// FileName is where a gate looks for its suite when none is named.
-const FileName = "holdfast.yaml"
 
 //go:embed suite.schema.json
 var schema []byte
@@ -32,7 +33,7 @@ const schemaURL = "https://github.com/holdfast-io/holdfast/suite/suite.schema.js
 
 var compiled = scenarios.CompiledSchema(schemaURL, schema)
 
-// document is the YAML form of a [Suite].
+// document is the YAML form of a [gate.Suite].
 type document struct {
 	Name     string            `yaml:"name"`
 	Baseline string            `yaml:"baseline"`
@@ -44,7 +45,7 @@ type document struct {
 	Test     testSection       `yaml:"test"`
 }
 
-// item is the YAML form of an [Entry].
+// item is the YAML form of a [gate.Entry].
 type item struct {
 	Locks     []string          `yaml:"locks"`
 	Scenarios []string          `yaml:"scenarios"`
@@ -61,15 +62,11 @@ type item struct {
 	Margin yamlfile.Percent `yaml:"margin"`
 }
 
-// The limits of a TTL. Below the minimum, network latency decides the run. The maximum bounds a
-// scenario, which lasts several TTLs.
-const (
-	LeastTTL = impl.LeastTTL
-	MostTTL  = impl.MostTTL
-)
+// ErrOnlyApplication means that a valid file has no suite.
+var ErrOnlyApplication = errors.New("the file describes an application and no runs of locks: use holdfast test")
 
-// ReadFile reads a suite from a file.
-func ReadFile(locks Locks, path string) (*Suite, error) {
+// Read reads a suite from a file.
+func Read(locks gate.Locks, path string) (*gate.Suite, error) {
 	data, err := scenarios.ReadText("suite", path)
 	if err != nil {
 		return nil, err
@@ -78,21 +75,24 @@ func ReadFile(locks Locks, path string) (*Suite, error) {
 }
 
 // Parse parses a suite. The error joins all problems, each with its file, line and column.
-func Parse(locks Locks, path string, data []byte) (*Suite, error) {
+func Parse(locks gate.Locks, path string, data []byte) (*gate.Suite, error) {
 	doc := document{On: string(cluster.Sim), Seed: 1, Seeds: 1}
 	if err := scenarios.ReadDocument(path, data, &doc, compiled(), func(p *scenarios.Places) { doc.check(locks, path, p) }); err != nil {
 		return nil, err
 	}
-	s := &Suite{Name: doc.Name, File: path, World: doc.On}
+	if len(doc.Runs) == 0 {
+		return nil, fmt.Errorf("%s: %w", path, ErrOnlyApplication)
+	}
+	s := &gate.Suite{Name: doc.Name, File: path, World: doc.On}
 	if s.Name == "" {
 		s.Name = strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
 	}
 	if doc.Baseline != "" {
-		s.Baseline = relativeTo(path, doc.Baseline)
+		s.Baseline = gate.RelativeTo(path, doc.Baseline)
 	}
 	for _, it := range doc.Runs {
-		names, _ := locks.resolveIn(path, it.Locks)
-		e := Entry{
+		names, _ := locks.NamedIn(path, it.Locks)
+		e := gate.Entry{
 			Locks: names, Topology: it.Topology, Seed: uint64(it.Seed), Seeds: it.Seeds, //nolint:gosec // checked to be positive
 			TTL: time.Duration(it.TTL), Within: boundsPath(path, it.Within), MarginPercent: float64(it.Margin),
 			Random: scenarios.Random{
@@ -112,14 +112,12 @@ func Parse(locks Locks, path string, data []byte) (*Suite, error) {
 }
 
 // check validates the document and applies its defaults to the entries.
-func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
+func (doc *document) check(locks gate.Locks, path string, p *scenarios.Places) {
 	checkNumbers(p, "", doc.Seed, doc.Seeds, doc.TTL)
 	if p.Has("/baseline") && doc.Baseline == "" {
 		p.Fail("/baseline", "expected the path of a file")
 	}
-	if len(doc.Runs) == 0 && p.Has("/test") {
-		p.Fail("/test", "the file describes an application and no runs of locks: use holdfast test")
-	} else if len(doc.Runs) == 0 {
+	if len(doc.Runs) == 0 && !p.Has("/test") {
 		p.Fail("/runs", "the suite has no runs: add runs: with a list of locks and scenarios")
 	}
 	for i := range doc.Runs {
@@ -135,7 +133,7 @@ func (doc *document) check(locks Locks, path string, p *scenarios.Places) {
 		}
 		checkNumbers(p, at, it.Seed, it.Seeds, it.TTL)
 		for j, word := range it.Locks {
-			if _, wrong := locks.resolveIn(path, []string{word}); infile.IsYAML(wrong) {
+			if _, wrong := locks.NamedIn(path, []string{word}); infile.IsYAML(wrong) {
 				p.Fail(itemPath(p, at+"/locks", j), "%s is not a valid lock file: run holdfast check-adapter to see why", wrong)
 			} else if wrong != "" {
 				p.Word(itemPath(p, at+"/locks", j), word, locks.Words())
@@ -192,11 +190,11 @@ func checkNumbers(p *scenarios.Places, at string, seed, seeds int, ttl yamlfile.
 	if p.Has(at+"/seed") && seed < 0 {
 		p.Fail(at+"/seed", "a seed is a whole number from 0 up")
 	}
-	if p.Has(at+"/seeds") && (seeds < 1 || seeds > MaxRuns) {
-		p.Fail(at+"/seeds", "seeds: expected a number from 1 to %d", MaxRuns)
+	if p.Has(at+"/seeds") && (seeds < 1 || seeds > gate.MaxRuns) {
+		p.Fail(at+"/seeds", "seeds: expected a number from 1 to %d", gate.MaxRuns)
 	}
-	if d := time.Duration(ttl); p.Has(at+"/ttl") && (d < LeastTTL || d > MostTTL) {
-		p.Fail(at+"/ttl", "ttl: expected a duration from %v to %v", LeastTTL, MostTTL)
+	if d := time.Duration(ttl); p.Has(at+"/ttl") && (d < impl.LeastTTL || d > impl.MostTTL) {
+		p.Fail(at+"/ttl", "ttl: expected a duration from %v to %v", impl.LeastTTL, impl.MostTTL)
 	}
 }
 
@@ -205,7 +203,7 @@ func checkScenario(p *scenarios.Places, at, path, name string) {
 		p.Word(at, name, scenarios.Names())
 		return
 	}
-	if _, err := scenarios.ReadFile(relativeTo(path, name)); err != nil {
+	if _, err := scenarios.ReadFile(gate.RelativeTo(path, name)); err != nil {
 		p.Fail(at, "%v", err)
 	}
 }
@@ -213,20 +211,7 @@ func checkScenario(p *scenarios.Places, at, path, name string) {
 // scenarioPath returns a built-in name unchanged, and resolves a path relative to the suite file.
 func scenarioPath(path, name string) string {
 	if runs.IsPath(name) {
-		return relativeTo(path, name)
+		return gate.RelativeTo(path, name)
 	}
 	return name
-}
-
-// relativeTo resolves name relative to the directory of the file path. The result always has a
-// separator, which distinguishes a path from a built-in name.
-func relativeTo(path, name string) string {
-	if filepath.IsAbs(name) {
-		return name
-	}
-	full := filepath.Join(filepath.Dir(path), name)
-	if !strings.ContainsRune(full, filepath.Separator) {
-		full = "." + string(filepath.Separator) + full
-	}
-	return full
 }

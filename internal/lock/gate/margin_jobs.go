@@ -5,54 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/internal/lock/bounds"
 	"github.com/holdfast-io/holdfast/internal/store"
-	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // The range of a margin, in percent. A negative margin keeps a lock that is known to be unsafe from getting worse.
 const leastMargin, mostMargin = -90, 1000
-
-// boundsPath returns the name of the built-in bounds unchanged, and resolves a path relative to the suite file.
-func boundsPath(path, name string) string {
-	if name == "" || name == bounds.ExampleName {
-		return name
-	}
-	return relativeTo(path, name)
-}
-
-// checkMargin validates the keys within and margin.
-func (it *item) checkMargin(p *scenarios.Places, at, path string) {
-	if !p.Has(at + "/within") {
-		if p.Has(at + "/margin") {
-			p.Fail(at+"/margin", "a margin needs bounds: add within: with the path of their file")
-		}
-		return
-	}
-	for _, key := range []string{"scenarios", "seeds"} {
-		if p.Has(at + "/" + key) {
-			p.Fail(at+"/"+key, "%s does not apply to an item with within, which is one search for each lock", key)
-		}
-	}
-	if it.Within == "" {
-		p.Fail(at+"/within", "expected the path of a file")
-		return
-	}
-	e := Entry{
-		Within: boundsPath(path, it.Within), MarginPercent: float64(it.Margin),
-		TTL: time.Duration(it.TTL), Topology: it.Topology,
-	}
-	if _, err := e.loadMargin(); errors.Is(err, errMargin) {
-		p.Fail(at+"/margin", "%v", err)
-	} else if err != nil {
-		p.Fail(at+"/within", "%v", err)
-	}
-}
 
 // margin is what a job tests: bounds, and how much harsher they may be without harm.
 type margin struct {
@@ -63,7 +25,14 @@ type margin struct {
 
 func (m *margin) at(percent float64) bounds.Bounds { return m.bounds.Scale(percent / 100) }
 
-var errMargin = errors.New("the margin is out of range")
+// ErrMargin means that the margin of an entry is invalid, although its bounds are valid.
+var ErrMargin = errors.New("the margin is out of range")
+
+// CheckMargin returns an error if the entry's bounds cannot be read, or tested with its margin.
+func (e Entry) CheckMargin() error {
+	_, err := e.loadMargin()
+	return err
+}
 
 // loadMargin reads the entry's bounds, and applies its TTL and topology.
 func (e Entry) loadMargin() (*margin, error) {
@@ -77,10 +46,10 @@ func (e Entry) loadMargin() (*margin, error) {
 	}
 	m := &margin{file: e.Within, bounds: b, percent: e.MarginPercent}
 	if isInRange := m.percent >= leastMargin && m.percent <= mostMargin; !isInRange {
-		return nil, fmt.Errorf("%w: expected a value from %d%% to %d%%", errMargin, leastMargin, mostMargin)
+		return nil, fmt.Errorf("%w: expected a value from %d%% to %d%%", ErrMargin, leastMargin, mostMargin)
 	}
 	if err := m.at(m.percent).Validate(); err != nil {
-		return nil, fmt.Errorf("%w for %s: %w", errMargin, e.Within, err)
+		return nil, fmt.Errorf("%w for %s: %w", ErrMargin, e.Within, err)
 	}
 	return m, nil
 }
