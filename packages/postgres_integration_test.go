@@ -5,8 +5,8 @@ package packages_test
 import (
 	"path/filepath"
 
-	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/world/database"
 )
 
 // postgresTests has, for each package, a test whose migration creates the counter of draw.sh.

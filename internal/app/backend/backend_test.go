@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/database"
 )
 
 func TestParse(t *testing.T) {
@@ -31,5 +33,11 @@ func TestParse(t *testing.T) {
 	}
 	if s := (Server{Address: "localhost:80"}); !s.Is("127.0.0.1:80") || s.Is("127.0.0.1:81") || s.Is("127.0.0.2:80") {
 		t.Error("localhost is 127.0.0.1, and nothing else")
+	}
+}
+
+func TestAnEventHoldsTheRowsOfACascade(t *testing.T) {
+	if database.MaxRows != trace.MaxRows {
+		t.Errorf("MySQL reports up to %d rows, and an event has up to %d", database.MaxRows, trace.MaxRows)
 	}
 }

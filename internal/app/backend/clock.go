@@ -8,6 +8,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
+	"github.com/holdfast-io/holdfast/internal/world/realnet"
 )
 
 // virtualClock decides whether PostgreSQL's clock shows virtual time. That changes the text of queries, so it begins
@@ -30,53 +32,23 @@ type virtualClock struct {
 // clockRun is the state of the clock in one run.
 type clockRun struct {
 	sessions []clockedSession
-	// latest is the latest time that a session has got.
-	latest time.Time
-	// stops are the intervals in which the clock is frozen, in order and without overlap.
-	stops []interval
+	realnet.Clock
 }
 
 // clockedSession is a connection to a database, which has a clock.
 type clockedSession struct {
 	server Server
-	framer wire.Framer
+	framer framing.Framer
 }
 
-type interval struct{ from, to time.Time }
-
 // attach gives a new connection the virtual clock, if that is on and the protocol can use it.
-func (v *virtualClock) attach(s Server, f wire.Framer) {
+func (v *virtualClock) attach(s Server, f framing.Framer) {
 	if trace.Kind(s.Protocol).IsSQL() {
 		v.sessions = append(v.sessions, clockedSession{s, f})
 	}
 	if clocked, ok := f.(wire.ClockedFramer); ok && v.isOn {
 		clocked.UseClock(v)
 	}
-}
-
-// stop freezes the clock for a duration. It stays behind virtual time afterwards.
-func (v *virtualClock) stop(from time.Time, length time.Duration) {
-	next := interval{from, from.Add(length)}
-	if n := len(v.stops); n > 0 && v.stops[n-1].to.After(from) {
-		next.from = v.stops[n-1].to
-	}
-	if next.to.After(next.from) {
-		v.stops = append(v.stops, next)
-	}
-}
-
-// Tick returns the time of a request. No two are equal, as on a real server, because a program may use one as a token.
-func (v *virtualClock) Tick(now time.Time) time.Time {
-	var lag time.Duration
-	for _, s := range v.stops {
-		lag += min(max(now.Sub(s.from), 0), s.to.Sub(s.from))
-	}
-	now = now.Add(-lag).Truncate(time.Microsecond)
-	if !now.After(v.latest) {
-		now = v.latest.Add(time.Microsecond)
-	}
-	v.latest = now
-	return now
 }
 
 // NoteRealClock notes a part of a query that reads the real clock.
@@ -111,7 +83,7 @@ func (v *virtualClock) review(isCompared bool, in inspector) (isVirtual, hasChan
 		isOther := func(s Server) bool { return s.Protocol != wire.Postgres }
 		for _, database := range slices.DeleteFunc(v.databases(), isOther) {
 			v.isInspected = true
-			v.obstacle = cmp.Or(v.obstacle, in.findRealTime(database, v.latest))
+			v.obstacle = cmp.Or(v.obstacle, in.findRealTime(database, v.Latest()))
 		}
 	}
 	isNeeded := isCompared || (v.schemas != nil && v.schemas.compares)

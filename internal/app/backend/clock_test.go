@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // fakeSession is the framer of a session that has logged in.
@@ -16,7 +17,7 @@ type fakeSession struct {
 }
 
 func (f *fakeSession) UseClock(c wire.Clock) { f.clock = c }
-func (*fakeSession) Status() wire.Status     { return wire.Status{Session: 1} }
+func (*fakeSession) Status() framing.Status  { return framing.Status{Session: 1} }
 
 // fakeInspector counts how often it looks for the real time.
 type fakeInspector struct {
@@ -61,18 +62,6 @@ func TestClockIsVirtualFromAComparisonToAnObstacle(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) || c.inspector.count != 1 {
 			t.Errorf("%s: got %v with %d inspections, want %v with one", name, got, c.inspector.count, c.want)
-		}
-	}
-}
-
-func TestClockIsFrozenDuringStops(t *testing.T) {
-	zero := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	var clock virtualClock
-	clock.stop(zero.Add(10*time.Second), 10*time.Second)
-	clock.stop(zero.Add(15*time.Second), 10*time.Second)
-	for _, c := range [][2]time.Duration{{5, 5}, {12, 10}, {24, 10}, {30, 15}} {
-		if got := clock.Tick(zero.Add(c[0] * time.Second)).Sub(zero).Round(time.Second); got != c[1]*time.Second {
-			t.Errorf("after %d s the clock shows %v, want %d s", c[0], got, c[1])
 		}
 	}
 }

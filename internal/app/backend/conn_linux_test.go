@@ -86,7 +86,7 @@ func TestIdleConnectionOutlivesTheServersTimeout(t *testing.T) {
 	c := dialHTTP(t, func(c net.Conn, _ *http.Request) { _, _ = io.WriteString(c, ok) })
 	wantReply(t, c, get, ok)
 	for ready := 0; ready <= 0; { // until the hangup has arrived
-		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.(*conn).fd), Events: unix.POLLIN}}, -1)
+		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.(*conn).Descriptor()), Events: unix.POLLIN}}, -1)
 	}
 	wantReply(t, c, get, ok)
 }

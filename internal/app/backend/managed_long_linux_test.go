@@ -51,7 +51,7 @@ func benchmarkReset(b *testing.B, name string, tables int) {
 	for i := range tables - 1 {
 		migration += fmt.Sprintf("; CREATE TABLE t%d (id serial PRIMARY KEY, name varchar(99) UNIQUE, n int)", i)
 	}
-	server := managedNetwork(b, kind, migration).managed.server
+	server := managedNetwork(b, kind, migration).managed
 	once := func() {
 		if err := server.Reset(b.Context(), trace.Epoch); err != nil {
 			b.Fatal(err)

@@ -1,62 +1,30 @@
 package backend
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"net"
 	"slices"
-	"sync"
-	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/database"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
+	"github.com/holdfast-io/holdfast/internal/world/realnet"
 )
 
-const (
-	// roundTrip is the virtual time of every exchange. Replies arrive at slot nanoseconds past a
-	// microsecond, which is not when anything else happens.
-	roundTrip, slot = 600 * time.Microsecond, 950
-	// dialTimeout and replyTimeout are the real times that a server may take.
-	dialTimeout, replyTimeout = 10 * time.Second, 30 * time.Second
-	// optionalTimeout is the real time after which an optional reply is taken not to come.
-	optionalTimeout = time.Second
-	// maxReply is the size of the largest reply.
-	maxReply = 256 << 20
-	// assumeBlocked is the real time after which a silent query is taken to wait for a lock,
-	// where no monitor can tell.
-	assumeBlocked = 300 * time.Millisecond
-)
-
-// Network connects runs to real servers, one run at a time.
+// Network connects an application's runs to real servers, one run at a time.
 type Network struct {
-	servers []Server
-	// outside carries work to a goroutine that is in no simulation, and done its completion.
-	outside chan func()
-	done    chan struct{}
-	monitor Monitor
+	*realnet.Network
 	ctx     context.Context
+	servers []Server
 
-	mu       sync.Mutex
-	buffer   [64 << 10]byte
-	conns    []*conn
-	queue    []*conn   // those whose request has not been sent yet, oldest first
-	last     time.Time // of the latest delivery
-	refusals []refusal
-	closed   bool
-	blocked  bool
-	guessed  error
-	failure  error
-	fallback map[string]error // by address: why the monitor does not work
+	// The lock of the embedded network guards the remaining fields.
 
+	// managed is holdfast's own database, or nil.
+	managed *database.Server
 	clock   virtualClock
-	managed managed
-
-	keys wire.KeyCache
+	keys    wire.KeyCache
 	// resumed are the logins of this run whose clients know an old session ID. needsRealIDs is true once that has
 	// failed in any run.
 	resumed      []*wire.Login
@@ -66,21 +34,29 @@ type Network struct {
 
 // NewNetwork returns a network that lasts until ctx is canceled. It must be called outside a simulation.
 func NewNetwork(ctx context.Context, servers []Server, monitor Monitor) *Network {
-	n := &Network{servers: servers, monitor: monitor, ctx: ctx, outside: make(chan func()), done: make(chan struct{}), fallback: map[string]error{}}
-	n.keys = wire.KeyCache{}
-	go func() { // lives until Close: a canceled run may still need it to end
-		for work := range n.outside {
-			work()
-			n.done <- struct{}{}
-		}
-	}()
+	n := &Network{ctx: ctx, servers: servers, keys: wire.KeyCache{}}
+	n.Network = realnet.NewNetwork(ctx, &n.clock.Clock, realnet.Monitor(monitor))
 	return n
 }
 
-func (n *Network) inRealTime(work func()) {
-	n.outside <- work
-	<-n.done
+// Manage is [realnet.Network.Manage]. The clock of that server is always virtual.
+func (n *Network) Manage(server *database.Server) {
+	n.Network.Manage(server)
+	n.managed = server
 }
+
+// conn is a connection whose login can be resumed.
+type conn struct {
+	*realnet.Conn
+	network  *Network
+	server   Server
+	protocol *wire.Protocol
+	framer   framing.Framer
+	login    *wire.Login
+}
+
+// ReportsRows reports whether the connection needs a [wire.RowDecoder].
+func (c *conn) ReportsRows() bool { return c.server.Managed }
 
 // Dial connects to the named server that has an address. The protocol is empty if there is none.
 func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) {
@@ -88,185 +64,65 @@ func (n *Network) Dial(address string) (_ net.Conn, protocol string, err error) 
 	if i < 0 {
 		return nil, "", nil
 	}
-	c, err := n.open(n.servers[i], nil)
-	return c, n.servers[i].Protocol, err
+	s := n.servers[i]
+	c := &conn{network: n, server: s, protocol: wire.Lookup(s.Protocol)}
+	if c.Conn, err = n.Open(s, c.begin, nil); err != nil {
+		return nil, s.Protocol, err
+	}
+	return c, s.Protocol, nil
 }
 
-// open returns a new connection to a server. receive may be nil.
-func (n *Network) open(s Server, receive Receiver) (_ net.Conn, err error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.closed {
-		return nil, net.ErrClosed
+// begin creates the framer and the login of a new connection.
+func (c *conn) begin() realnet.Protocol {
+	n, s, p := c.network, c.server, c.protocol
+	if s.Managed && n.Host() != nil {
+		c.framer = p.NewHostedFramer(n.Host())
+	} else {
+		c.framer = p.NewFramer(s)
 	}
-	n.noteRedial(s)
-	c := &conn{network: n, server: s, receive: receive, arrived: make(chan struct{}, 1)}
-	c.protocol = wire.Lookup(c.server.Protocol)
-	c.framer, c.login = n.newFramer(c.server), c.protocol.NewLogin(c.server.Password, n.keys)
-	if !c.server.Managed {
-		n.clock.attach(c.server, c.framer)
+	c.login = p.NewLogin(s.Password, n.keys)
+	if !s.Managed {
+		n.clock.attach(s, c.framer)
 	}
-	if c.fd, err = n.connect(c.server); err != nil {
-		return nil, err
+	return realnet.Protocol{
+		Framer: c.framer, Filter: c, IsCancellation: p.IsCancellation,
+		LoginTimeout: p.LoginTimeout, CanGrantTLS: wire.CanGrantTLS(s.Protocol, s.Managed),
 	}
-	n.conns = append(n.conns, c)
-	n.settle()
-	return c, nil
 }
 
-// cannotFollow fails the run because of what a framer cannot follow.
-func (n *Network) cannotFollow(s Server, err error) {
-	n.failure = cmp.Or(n.failure, fmt.Errorf("the connection to %s cannot be followed: %w", s.Address, err))
-}
-
-// connect fails the run if it fails.
-func (n *Network) connect(s Server) (fd int, err error) {
-	if s.Managed {
-		now := time.Now()
-		if n.managed.isReset {
-			n.setManagedClock() // the timeout of a login begins now
-		}
-		n.inRealTime(func() { fd, err = n.dialManaged(now) })
-		n.failure = cmp.Or(n.failure, err)
-		return fd, err
-	}
-	n.inRealTime(func() {
-		if s.UsesTLS {
-			fd, err = dialTLS(s.Address)
-		} else {
-			fd, err = dial("tcp", s.Address)
-		}
-	})
-	if err != nil {
-		n.failure = cmp.Or(n.failure, fmt.Errorf("connect to the server that --real names: %w", err))
-	}
-	return fd, err
-}
-
-// dial returns a blocking descriptor, which the Go runtime's poller knows nothing of.
-func dial(network, address string) (fd int, err error) {
-	c, err := net.DialTimeout(network, address, dialTimeout)
-	if err != nil {
-		return -1, err
-	}
-	defer c.Close()
-	raw, err := c.(syscall.Conn).SyscallConn()
-	if err != nil {
-		return -1, err
-	}
-	if failed := raw.Control(func(own uintptr) { fd, err = unix.FcntlInt(own, unix.F_DUPFD_CLOEXEC, 0) }); failed != nil || err != nil {
-		return -1, errors.Join(failed, err)
-	}
-	return fd, unix.SetNonblock(fd, false)
-}
-
-// Finish ends a run. It reports whether a request waited for a database lock, whether that was
-// only assumed and why, and whether a server failed. The error is [errors.ErrUnsupported] if an
-// exchange could not be followed.
+// Finish is [realnet.Network.Finish], and forgets the run's logins.
 func (n *Network) Finish() (blocked bool, assumed, err error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.disconnect()
-	n.reportRefusals()
-	n.finishManaged()
-	blocked, assumed, err = n.blocked, n.guessed, n.failure
-	n.last, n.blocked, n.guessed, n.failure = time.Time{}, false, nil, nil
-	return blocked, assumed, err
+	defer n.WithLock(func() { n.resumed, n.restart = nil, nil })
+	return n.Network.Finish()
 }
 
 // ReviewClock reports whether the database's clock was virtual in a finished run, and chooses it for the next one.
 // isCompared is true if a worker has compared a time with that clock. If the choice has changed, the run must be
 // repeated. obstacle is why a clock that matters cannot be virtual, or nil.
 func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obstacle error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.managed.server != nil {
-		n.clock.readSchemas(sqlInspector{n.ctx})
-		n.clock.clockRun = clockRun{}
-		return true, false, nil
-	}
-	return n.clock.review(isCompared, sqlInspector{n.ctx})
+	n.WithLock(func() {
+		if n.managed != nil {
+			n.clock.readSchemas(sqlInspector{n.ctx})
+			n.clock.clockRun, isVirtual = clockRun{}, true
+			return
+		}
+		isVirtual, hasChanged, obstacle = n.clock.review(isCompared, sqlInspector{n.ctx})
+	})
+	return isVirtual, hasChanged, obstacle
 }
 
 // Schemas returns how the definitions in the user's databases use their clocks, or nil if no run has used such a
 // database. rewritten describes the definitions in which holdfast has replaced the clock.
 func (n *Network) Schemas() (clock *trace.RealClock, rewritten []string) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.clock.schemas == nil {
-		return nil, nil
-	}
-	return &n.clock.schemas.RealClock, n.clock.schemas.rewritten
+	n.WithLock(func() {
+		if s := n.clock.schemas; s != nil {
+			clock, rewritten = &s.RealClock, s.rewritten
+		}
+	})
+	return clock, rewritten
 }
 
 // StopClock freezes the database's virtual clock for a duration.
 func (n *Network) StopClock(length time.Duration) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.clock.stop(time.Now(), length)
-}
-
-// Close ends the network, and the connections of a run that has not finished.
-func (n *Network) Close() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.disconnect()
-	n.closed = true
-	close(n.outside)
-}
-
-func (n *Network) disconnect() {
-	for _, c := range n.conns {
-		_ = unix.Close(c.fd)
-		c.ended = true
-	}
-	n.conns, n.queue, n.resumed, n.restart = nil, nil, nil, nil
-}
-
-// settle waits until every connection is idle or blocked. Each reply may unblock others.
-func (n *Network) settle() {
-	for again := true; again; {
-		again = false
-		for _, c := range slices.Clone(n.conns) {
-			if c.busy() && n.failure == nil && c.resume() {
-				again = true
-			}
-		}
-		again = again || n.dequeueNext() || n.endTerminated()
-	}
-	n.deliverNotifications()
-	n.scheduleTimer()
-}
-
-// deliverNotifications passes on what the servers have for the sessions that listen.
-func (n *Network) deliverNotifications() {
-	for _, c := range slices.Clone(n.conns) {
-		f, ok := c.framer.(wire.Notifier)
-		if ok && !c.busy() && n.failure == nil && f.FetchNotifications(&c.out) {
-			c.await()
-		}
-	}
-}
-
-// waitsForLock reports whether a request that has been silent for some time is blocked.
-func (n *Network) waitsForLock(c *conn, silent time.Duration) (waiting bool) {
-	state, s := c.framer.Status(), c.server
-	c.blockers = nil
-	if s.Managed || state.Session == 0 || !slices.ContainsFunc(n.conns, func(o *conn) bool { return o != c && o.server == s }) {
-		return false
-	}
-	s.User, s.Database = cmp.Or(s.User, state.User), cmp.Or(s.Database, state.Database)
-	err := n.fallback[s.Address]
-	if n.monitor == nil {
-		err = errors.New("this build has no database clients")
-	} else if err == nil {
-		n.inRealTime(func() { waiting, c.blockers, err = n.monitor(s, state.Session) })
-	}
-	if err != nil {
-		if n.fallback[s.Address], waiting = err, silent >= assumeBlocked; waiting {
-			n.guessed = err
-		}
-	}
-	n.blocked = n.blocked || waiting
-	return waiting
+	n.WithLock(func() { n.clock.Stop(time.Now(), length) })
 }

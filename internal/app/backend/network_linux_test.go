@@ -32,7 +32,7 @@ func TestLoginTimeoutFailsTheRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	for ready := 0; ready <= 0; { // until the hangup has arrived
-		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.(*conn).fd), Events: unix.POLLIN}}, -1)
+		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.(*conn).Descriptor()), Events: unix.POLLIN}}, -1)
 	}
 	_, _ = io.WriteString(c, login)
 	if _, _, err := n.Finish(); err == nil || !strings.Contains(err.Error(), "connect_timeout") {

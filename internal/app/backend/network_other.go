@@ -7,8 +7,8 @@ import (
 	"net"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/world/database"
 )
 
 // Network reaches no server on this platform, where no program runs in virtual time.

@@ -19,12 +19,12 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/system/child"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
+	"github.com/holdfast-io/holdfast/internal/world/database"
 )
 
 // These tests send the same statements to an ordinary server and to holdfast's, and compare the bytes of the replies.
@@ -33,7 +33,7 @@ func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }
 
 // startOrdinaryMySQL starts a server without holdfast's library, and returns its socket.
 func startOrdinaryMySQL(t *testing.T) string {
-	installation, err := database.Find(trace.MySQL)
+	installation, err := database.Find(database.MySQL)
 	needs.Met(t, err)
 	dir, err := child.TempDir("/tmp")
 	needs.Met(t, err)

@@ -8,17 +8,17 @@ func (c *conn) Login() any { return c.login }
 // Resume makes the login look like that of an earlier connection. It must be called right after the dial.
 // restart is called if the run turns out to need the real login.
 func (c *conn) Resume(earlier any, restart func()) {
-	c.network.mu.Lock()
-	defer c.network.mu.Unlock()
-	if l, ok := earlier.(*wire.Login); ok && !c.network.needsRealIDs {
-		c.login.Resume(l)
-		c.network.restart = restart
-	}
+	c.network.WithLock(func() {
+		if l, ok := earlier.(*wire.Login); ok && !c.network.needsRealIDs {
+			c.login.Resume(l)
+			c.network.restart = restart
+		}
+	})
 }
 
-// translateRequest returns a request with what the server expects in the place of old challenges and session IDs.
+// FilterRequest returns a request with what the server expects in the place of old challenges and session IDs.
 // If that is impossible it restarts the run and reports false, and no login is resumed any more.
-func (c *conn) translateRequest(b []byte) (_ []byte, ok bool) {
+func (c *conn) FilterRequest(b []byte) (_ []byte, ok bool) {
 	n := c.network
 	if b, ok = c.login.Request(b); !ok || len(n.resumed) > 0 && c.protocol.NamesSession(b) {
 		n.needsRealIDs = true
@@ -31,8 +31,8 @@ func (c *conn) translateRequest(b []byte) (_ []byte, ok bool) {
 	return b, true
 }
 
-// translateReply puts old challenges and session IDs into a complete reply.
-func (c *conn) translateReply(b []byte) {
+// FilterReply puts old challenges and session IDs into a complete reply.
+func (c *conn) FilterReply(b []byte) {
 	n := c.network
 	if endsResumed := c.login.Reply(b); endsResumed {
 		n.resumed = append(n.resumed, c.login)

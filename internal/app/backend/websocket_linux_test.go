@@ -45,7 +45,7 @@ func TestWebSocketMessageThatNobodyAskedForIsUnsupported(t *testing.T) {
 	wantReply(t, c, get, upgraded)
 	close(push)
 	for ready := 0; ready <= 0; {
-		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLIN}}, -1)
+		ready, _ = unix.Poll([]unix.PollFd{{Fd: int32(c.Descriptor()), Events: unix.POLLIN}}, -1)
 	}
 	wantReply(t, c, clientClose, "")
 	_, _, err := c.network.Finish()

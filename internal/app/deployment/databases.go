@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // suppliedDatabase describes how programs reach a database that holdfast supplies.
@@ -30,18 +31,18 @@ type suppliedDatabase struct {
 
 var suppliedDatabases = map[trace.Kind]suppliedDatabase{
 	trace.Postgres: {
-		name: wire.ManagedPostgresName, scheme: "postgresql", socket: ".s.PGSQL.5432", socketHint: "PGSQL",
+		name: framing.ManagedPostgresName, scheme: "postgresql", socket: ".s.PGSQL.5432", socketHint: "PGSQL",
 		secondPort: "5433", hostVariable: "PGHOST", portVariable: "PGPORT",
 		socketOptions: func(path string) (url.Values, []string) {
 			return url.Values{"host": {filepath.Dir(path)}}, []string{"PGHOST=" + filepath.Dir(path)}
 		},
 		environment: []string{
 			"PGSSLMODE=disable", "PGCHANNELBINDING=disable",
-			"PGUSER=" + wire.ManagedPostgresName, "PGPASSWORD=unused", "PGDATABASE=" + wire.ManagedPostgresName,
+			"PGUSER=" + framing.ManagedPostgresName, "PGPASSWORD=unused", "PGDATABASE=" + framing.ManagedPostgresName,
 		},
 	},
 	trace.MySQL: {
-		name: wire.ManagedMySQLName, scheme: "mysql", socket: "mysqld.sock", socketHint: "mysql",
+		name: framing.ManagedMySQLName, scheme: "mysql", socket: "mysqld.sock", socketHint: "mysql",
 		secondPort: "3307", hostVariable: "MYSQL_HOST", portVariable: "MYSQL_TCP_PORT",
 		socketOptions: func(path string) (url.Values, []string) {
 			return url.Values{"socket": {path}}, []string{"MYSQL_HOST=localhost", "MYSQL_UNIX_PORT=" + path}
@@ -70,7 +71,7 @@ func (d Deployment) DatabaseVariables() string {
 
 // DatabaseServers returns the addresses of holdfast's own database. It answers on every host, at the usual ports and at
 // those that the user's settings and environment name.
-func (d Deployment) DatabaseServers() (servers []wire.Server) {
+func (d Deployment) DatabaseServers() (servers []framing.Server) {
 	protocol, supplied := d.databaseProtocol(), suppliedDatabases[d.Database]
 	ports := []string{protocol.Port, supplied.secondPort, d.DatabasePort, os.Getenv(supplied.portVariable)}
 	ports = append(ports, protocol.OtherPorts...)
@@ -82,7 +83,7 @@ func (d Deployment) DatabaseServers() (servers []wire.Server) {
 	}
 	for _, port := range slices.DeleteFunc(ports, func(port string) bool { return port == "" }) {
 		address := net.JoinHostPort("localhost", port)
-		servers = append(servers, wire.Server{Protocol: protocol.Name, Address: address, Managed: true})
+		servers = append(servers, framing.Server{Protocol: protocol.Name, Address: address, Managed: true})
 	}
 	return servers
 }

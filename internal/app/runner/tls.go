@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // An actor's TLS ends before its tap, which sees only plain text. Redis and HTTP accept a handshake in place of the
@@ -55,7 +56,7 @@ func (t *tap) grantTLS(reply []byte) {
 // reviewTLS repeats a run in which a database has declined a client that requires TLS. It returns any other failure of
 // the real servers. The caller holds the mutex.
 func (r *run) reviewTLS(failed error) error {
-	if !errors.Is(failed, wire.ErrDeclinedTLS) {
+	if !errors.Is(failed, framing.ErrDeclinedTLS) {
 		return failed
 	}
 	if !r.RequiresTLS {

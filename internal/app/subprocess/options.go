@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/backend"
-	"github.com/holdfast-io/holdfast/internal/app/database"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 	"github.com/holdfast-io/holdfast/internal/app/wiremock"
+	"github.com/holdfast-io/holdfast/internal/world/database"
 )
 
 // Options describe an application that consists of programs.

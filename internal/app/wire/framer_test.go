@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 func pgKinds(kinds string) (b string) {
@@ -109,9 +111,9 @@ var dialogs = []dialog{
 // follow feeds a framer in pieces of a size, as a connection does. It returns all that the framer
 // did, and the numbers of the replies that it took to be shorter or longer.
 func follow(protocol string, turns []string, size int) (log string, wrong []int, err error) {
-	f := Lookup(protocol).NewFramer(Server{})
+	f := Lookup(protocol).NewFramer(framing.Server{})
 	for i := 0; i < len(turns); i += 2 {
-		var out Output
+		var out framing.Output
 		for piece := range slices.Chunk([]byte(turns[i]), size) {
 			if err := f.Request(piece, &out); err != nil {
 				return log, wrong, err
@@ -150,7 +152,7 @@ func TestReplyIsCompleteWithItsLastByte(t *testing.T) {
 // A continuation may look like a command that has no answer, or like the end of the reply.
 func TestMySQLContinuationIsPartOfItsPacket(t *testing.T) {
 	filler := strings.Repeat("x", 0xffffff-1)
-	f, out := &mysqlFramer{greeted: true, sentLogin: true, ready: true}, &Output{}
+	f, out := &mysqlFramer{greeted: true, sentLogin: true, ready: true}, &framing.Output{}
 	for i, part := range []string{packet(0, "\x03"+filler), packet(0, "\x19")} {
 		if err := f.Request([]byte(part), out); err != nil || f.Status().Expecting != (i == 1) {
 			t.Fatalf("after packet %d: %+v, %v", i, f.Status(), err)
@@ -172,8 +174,8 @@ func TestFramersDoNotKeepLargeMessages(t *testing.T) {
 		{protocol: HTTP, turns: []string{get, "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n"}},
 		{protocol: HTTP, turns: []string{get, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n"}},
 	} {
-		f := Lookup(d.protocol).NewFramer(Server{})
-		out, piece := &Output{ToClient: make([]byte, 0, 2*size)}, make([]byte, size)
+		f := Lookup(d.protocol).NewFramer(framing.Server{})
+		out, piece := &framing.Output{ToClient: make([]byte, 0, 2*size)}, make([]byte, size)
 		for turn := range slices.Chunk(d.turns, 2) {
 			_ = f.Request([]byte(turn[0]), out)
 			for rest := []byte(turn[1]); len(rest) > 0; {

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // httpFramer follows HTTP/1.1, with interim replies and pipelining (RFC 9112).
@@ -23,9 +25,9 @@ var (
 	anyStatusLine  = regexp.MustCompile(`^HTTP/1\.([01]) +(\d\d\d)`)
 )
 
-const errNotHTTP = Unsupported("a protocol other than HTTP/1.0 and HTTP/1.1")
+const errNotHTTP = framing.Unsupported("a protocol other than HTTP/1.0 and HTTP/1.1")
 
-func (f *httpFramer) Request(b []byte, out *Output) (err error) {
+func (f *httpFramer) Request(b []byte, out *framing.Output) (err error) {
 	if f.websocket != nil {
 		return f.websocket.Request(b, out)
 	}
@@ -33,7 +35,7 @@ func (f *httpFramer) Request(b []byte, out *Output) (err error) {
 	for s := &f.sent; len(b) > 0; {
 		const tlsHandshake = 0x16
 		if !s.begun() && b[0] == tlsHandshake {
-			return ErrTLS
+			return framing.ErrTLS
 		}
 		f.waiting = false
 		if b, err = s.scan(b); err != nil {
@@ -54,7 +56,7 @@ func (f *httpFramer) Request(b []byte, out *Output) (err error) {
 	return nil
 }
 
-func (f *httpFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
+func (f *httpFramer) Reply(b []byte, out *framing.Output) (rest []byte, err error) {
 	if f.websocket != nil {
 		return f.websocket.Reply(b, out)
 	}
@@ -88,7 +90,7 @@ func (f *httpFramer) beginReply() (final bool, err error) {
 		f.websocket = &websocketFramer{listening: true} // the server may speak first
 		return false, nil
 	case code == "101", method == "CONNECT" && code[0] == '2':
-		return false, Unsupported("a change of protocol other than to WebSocket, as for a tunnel,")
+		return false, framing.Unsupported("a change of protocol other than to WebSocket, as for a tunnel,")
 	case code[0] == '1':
 		f.waiting = f.waiting && (code != "100" || len(f.unanswered) > 1)
 		return false, nil
@@ -100,9 +102,9 @@ func (f *httpFramer) beginReply() (final bool, err error) {
 
 func (f *httpFramer) IsStreaming() bool { return f.websocket != nil }
 
-func (f *httpFramer) Unasked(b []byte, out *Output) error { return f.websocket.unasked(b, out) }
+func (f *httpFramer) Unasked(b []byte, out *framing.Output) error { return f.websocket.unasked(b, out) }
 
-func (f *httpFramer) Status() Status {
+func (f *httpFramer) Status() framing.Status {
 	if f.websocket != nil {
 		return f.websocket.Status()
 	}
@@ -112,7 +114,7 @@ func (f *httpFramer) Status() Status {
 	}
 	begun := f.received.begun()
 	early := due == 0 && (f.waiting || begun)
-	return Status{
+	return framing.Status{
 		Expecting: !f.closing && (due > 0 || early), Optional: early && !begun, Closing: f.closing,
 		Replaceable: len(f.unanswered) == 0 && !f.sent.begun(),
 	}
@@ -188,7 +190,7 @@ func (s *httpScanner) scan(b []byte) (rest []byte, err error) {
 	}
 	part, rest, whole := bytes.Cut(b, []byte("\n"))
 	if len(s.line)+len(part) > maxLine {
-		return rest, Unsupported("a line of more than 1 MiB in an HTTP header")
+		return rest, framing.Unsupported("a line of more than 1 MiB in an HTTP header")
 	}
 	s.line = append(s.line, part...)
 	if !whole {

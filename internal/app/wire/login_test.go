@@ -3,6 +3,8 @@ package wire
 import (
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // loginTurns is a login as a list of requests and replies in turn.
@@ -54,7 +56,7 @@ const (
 )
 
 // resumed returns a login that resumes an earlier one.
-func resumed(s Server, earlier loginTurns) *Login {
+func resumed(s framing.Server, earlier loginTurns) *Login {
 	p := Lookup(s.Protocol)
 	first, second := p.NewLogin(s.Password, nil), p.NewLogin(s.Password, nil)
 	logIn(first, earlier, earlier)
@@ -67,13 +69,13 @@ func TestAResumedLoginLooksOldToTheClientAndNewToTheServer(t *testing.T) {
 		Postgres: {oldMD5, newMD5}, MySQL: {oldCaching, newCaching},
 	} {
 		old, current := logins[0], logins[1]
-		passed, _ := logIn(resumed(Server{Protocol: protocol, Password: "pw"}, old), old, current)
+		passed, _ := logIn(resumed(framing.Server{Protocol: protocol, Password: "pw"}, old), old, current)
 		for i, want := range []string{current[0], old[1], current[2], old[3]} {
 			if passed == nil || passed[i] != want {
 				t.Fatalf("%s: %q, want %q at %d", protocol, passed, want, i)
 			}
 		}
-		passed, _ = logIn(resumed(Server{Protocol: protocol, Password: "other"}, old), current, current)
+		passed, _ = logIn(resumed(framing.Server{Protocol: protocol, Password: "other"}, old), current, current)
 		if strings.Join(passed, "") != strings.Join(current, "") {
 			t.Errorf("%s: with another password the login has become %q", protocol, passed)
 		}
@@ -82,7 +84,7 @@ func TestAResumedLoginLooksOldToTheClientAndNewToTheServer(t *testing.T) {
 
 func TestAResumedLoginFailsIfTheServerWantsThePasswordEncrypted(t *testing.T) {
 	full := cachingLogin("2222", strings.Repeat("a", 20), oldCachingAnswer, packet(2, "\x01\x04"), packet(3, "\x02"), "")
-	if passed, ok := logIn(resumed(Server{Protocol: MySQL, Password: "pw"}, oldCaching), full, full); ok {
+	if passed, ok := logIn(resumed(framing.Server{Protocol: MySQL, Password: "pw"}, oldCaching), full, full); ok {
 		t.Errorf("the server has got %q", passed)
 	}
 }

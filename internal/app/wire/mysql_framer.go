@@ -3,16 +3,18 @@ package wire
 import (
 	"bytes"
 	"encoding/binary"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // mysqlFramer finds the end of a reply by sending COM_STATISTICS behind the request. That needs
 // no knowledge of result sets, whose form depends on a dozen capabilities, and unlike COM_PING
 // it leaves ROW_COUNT() alone.
 type mysqlFramer struct {
-	state               Status
+	state               framing.Status
 	greeted, sentLogin  bool
 	ready               bool // the client is logged in
-	sent, received      scanner
+	sent, received      framing.Scanner
 	sending, receiving  bool // the last packet has a continuation
 	unmarked            bool // a request has no COM_STATISTICS behind it yet
 	inResult, wasColumn bool
@@ -37,16 +39,16 @@ func mysqlSize(header []byte) int {
 }
 
 var (
-	mysqlRequest = format{header: mysqlHeader, size: mysqlSize, kept: 16}
-	mysqlReply   = format{header: mysqlHeader, size: mysqlSize, kept: mysqlFull}
+	mysqlRequest = framing.Format{Header: mysqlHeader, Size: mysqlSize, Kept: 16}
+	mysqlReply   = framing.Format{Header: mysqlHeader, Size: mysqlSize, Kept: mysqlFull}
 )
 
-func (f *mysqlFramer) Request(b []byte, out *Output) error {
+func (f *mysqlFramer) Request(b []byte, out *framing.Output) error {
 	out.ToServer = append(out.ToServer, b...)
 	for len(b) > 0 {
 		var packet []byte
 		f.state.Withheld = false
-		if packet, b = f.sent.scan(b, mysqlRequest); packet == nil {
+		if packet, b = f.sent.Scan(b, mysqlRequest); packet == nil {
 			break
 		}
 		continues := f.sending
@@ -71,14 +73,14 @@ func (f *mysqlFramer) command(sequence byte, payload []byte) error {
 	}
 	switch {
 	case login && binary.LittleEndian.Uint16(payload)&mysqlTLS != 0:
-		return ErrTLS
+		return framing.ErrTLS
 	case login && payload[0]&mysqlCompress != 0:
-		return Unsupported("compression")
+		return framing.Unsupported("compression")
 	case !f.ready || sequence != 0 || len(payload) == 0:
 	case payload[0] == mysqlSendLongData, payload[0] == mysqlCloseStatement:
 		return nil // they have no answer; that to COM_QUIT is the end of the connection
 	case payload[0] == binlogDump, payload[0] == binlogDumpGTID:
-		return Unsupported("reading the binary log")
+		return framing.Unsupported("reading the binary log")
 	case payload[0] == mysqlChangeUser:
 		f.ready = false
 	case payload[0] == mysqlStatistics:
@@ -88,8 +90,8 @@ func (f *mysqlFramer) command(sequence byte, payload []byte) error {
 	return nil
 }
 
-func (f *mysqlFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
-	packet, rest := f.received.scan(b, mysqlReply)
+func (f *mysqlFramer) Reply(b []byte, out *framing.Output) (rest []byte, err error) {
+	packet, rest := f.received.Scan(b, mysqlReply)
 	if packet == nil {
 		return rest, nil
 	}
@@ -112,7 +114,7 @@ func (f *mysqlFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	case !f.ready: // "fast authentication succeeded" is followed by OK
 		f.ready, f.unmarked = len(payload) > 0 && payload[0] == mysqlOK, bytes.Equal(payload, []byte{1, 3})
 	case f.asksForFile(payload):
-		return rest, Unsupported("LOAD DATA LOCAL")
+		return rest, framing.Unsupported("LOAD DATA LOCAL")
 	}
 	if f.noteError != nil && !continues && !isMySQLReport(payload) && bytes.HasPrefix(payload, []byte{mysqlError}) {
 		_, message := mysqlFields(payload[1:]).failure()
@@ -161,8 +163,8 @@ func (f *mysqlFramer) greet(payload []byte) {
 }
 
 // Status expects nothing in the middle of a request, where COM_STATISTICS would corrupt it.
-func (f *mysqlFramer) Status() Status {
-	whole := f.sent.length == 0 && !f.sending
+func (f *mysqlFramer) Status() framing.Status {
+	whole := !f.sent.IsInMessage() && !f.sending
 	f.state.Expecting = !f.greeted || whole && (f.unmarked || len(f.ownStatistics) > 0)
 	return f.state
 }

@@ -5,17 +5,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
-)
 
-// Host is what a connection needs from holdfast's own MySQL.
-type Host interface {
-	// Database returns the database that a client gets for a name, which may be empty.
-	Database(name string) string
-	// Seed determines the random numbers of all sessions.
-	Seed() uint64
-	// NoteError gets the message of each error that the server sends.
-	NoteError(message string)
-}
+	"github.com/holdfast-io/holdfast/internal/world/framing"
+)
 
 // managedMySQLFramer is the framer for holdfast's own MySQL. It accepts any user and password, by logging in for the
 // client:
@@ -28,12 +20,12 @@ type Host interface {
 //	            <-- OK --------
 type managedMySQLFramer struct {
 	mysqlFramer
-	host Host
+	host framing.Host
 	// method is the server's default method of authentication.
 	method []byte
 	// held has the client's bytes before its login is complete, and replies splits the server's bytes until then.
 	held    []byte
-	replies scanner
+	replies framing.Scanner
 	// login is nil unless a login is in progress.
 	login *mysqlLoginState
 }
@@ -57,7 +49,7 @@ const (
 // mysqlLoginHeader is the size of a login up to the user's name. A request for TLS has only that part.
 const mysqlLoginHeader = 32
 
-func newManagedMySQLFramer(host Host) Framer {
+func newManagedMySQLFramer(host framing.Host) framing.Framer {
 	return &managedMySQLFramer{mysqlFramer: mysqlFramer{noteError: host.NoteError}, host: host}
 }
 
@@ -66,13 +58,13 @@ func mysqlPacketOf(sequence byte, payload ...[]byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(nil, uint32(len(body))|uint32(sequence)<<24), body...)
 }
 
-func (f *managedMySQLFramer) Request(b []byte, out *Output) error {
+func (f *managedMySQLFramer) Request(b []byte, out *framing.Output) error {
 	if !f.sentLogin {
 		return f.requestLogin(b, out)
 	}
 	// A client waits for the reply to these commands, so each is a write of its own.
 	sequence, payload, rest, isWhole := cutMySQLPacket(b)
-	isOneCommand := f.sent.length == 0 && !f.sending && isWhole && sequence == 0 && len(payload) > 0 && len(rest) == 0
+	isOneCommand := !f.sent.IsInMessage() && !f.sending && isWhole && sequence == 0 && len(payload) > 0 && len(rest) == 0
 	switch {
 	case isOneCommand && payload[0] == mysqlInitDatabase:
 		b = mysqlPacketOf(0, payload[:1], []byte(f.host.Database(string(payload[1:]))))
@@ -87,7 +79,7 @@ func (f *managedMySQLFramer) Request(b []byte, out *Output) error {
 	return f.mysqlFramer.Request(b, out)
 }
 
-func (f *managedMySQLFramer) requestLogin(b []byte, out *Output) error {
+func (f *managedMySQLFramer) requestLogin(b []byte, out *framing.Output) error {
 	f.held, f.state.Withheld = append(f.held, b...), false
 	sequence, payload, rest, isWhole := cutMySQLPacket(f.held)
 	if !isWhole {
@@ -100,7 +92,7 @@ func (f *managedMySQLFramer) requestLogin(b []byte, out *Output) error {
 	fields := mysqlFields(payload)
 	capabilities, settings := fields.fixed(4), fields.bytes(mysqlLoginHeader-4)
 	if capabilities&mysqlProtocol41 == 0 {
-		return Unsupported("a protocol from before MySQL 4.1")
+		return framing.Unsupported("a protocol from before MySQL 4.1")
 	}
 	fields.terminated()
 	f.beginLogin(sequence+1, fields.bytes(fields.length()), payload) // a short answer has the same length in both forms
@@ -122,14 +114,14 @@ func (f *managedMySQLFramer) beginLogin(sequence byte, answer, request []byte) {
 
 // credentials returns the user, the empty answer and the database of holdfast's login.
 func (f *managedMySQLFramer) credentials(database string) []byte {
-	return []byte(ManagedMySQLName + "\x00\x00" + f.host.Database(database) + "\x00")
+	return []byte(framing.ManagedMySQLName + "\x00\x00" + f.host.Database(database) + "\x00")
 }
 
-func (f *managedMySQLFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
+func (f *managedMySQLFramer) Reply(b []byte, out *framing.Output) (rest []byte, err error) {
 	if f.greeted && f.login == nil {
 		return f.mysqlFramer.Reply(b, out)
 	}
-	packet, rest := f.replies.scan(b, mysqlReply)
+	packet, rest := f.replies.Scan(b, mysqlReply)
 	if len(packet) <= mysqlHeader {
 		return rest, nil
 	}
@@ -156,7 +148,7 @@ func (f *managedMySQLFramer) fixGreeting(payload []byte) {
 	}
 }
 
-func (f *managedMySQLFramer) continueLogin(sequence byte, payload []byte, out *Output) error {
+func (f *managedMySQLFramer) continueLogin(sequence byte, payload []byte, out *framing.Output) error {
 	login := f.login
 	switch {
 	case login.accepted != nil: // this is the reply to holdfast's own statement

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // renamingHost leads every name to one database.
@@ -24,7 +26,7 @@ var (
 )
 
 // exchangeInPieces gives a framer what the client and the server send in turn, in pieces of a size.
-func exchangeInPieces(f Framer, size int, turns ...[]byte) (out Output) {
+func exchangeInPieces(f framing.Framer, size int, turns ...[]byte) (out framing.Output) {
 	for i, b := range turns {
 		for len(b) > 0 {
 			piece := b[:min(size, len(b))]

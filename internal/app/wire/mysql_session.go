@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // isMySQLControl relies on the packet number, which is 0 at the start of a command.
@@ -40,7 +42,7 @@ func namesMySQLSession(b []byte) bool {
 	return containsFold(b[:min(len(b), killWithin)], "kill ")
 }
 
-func mysqlSource(s Server, _ string) string {
+func mysqlSource(s framing.Server, _ string) string {
 	return fmt.Sprintf("%s:%s@tcp(%s)/", cmp.Or(s.User, "root"), s.Password, s.Address)
 }
 

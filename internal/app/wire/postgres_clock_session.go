@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // sessionClock is the virtual clock of one PostgreSQL session.
@@ -24,7 +26,7 @@ type sessionClock struct {
 	backslashes bool
 }
 
-func (f *postgresFramer) UseClock(c Clock) { f.clock = &sessionClock{shared: c} }
+func (f *postgresFramer) UseClock(c Clock) { f.clock, f.Rewriter = &sessionClock{shared: c}, f }
 
 func (f *postgresFramer) Arrive(now time.Time) {
 	if f.clock != nil {
@@ -32,9 +34,9 @@ func (f *postgresFramer) Arrive(now time.Time) {
 	}
 }
 
-// observe follows a message of the server.
-func (c *sessionClock) observe(message []byte) {
-	body := message[postgresHeader:]
+// Observe implements [framing.Rewriter].
+func (f *postgresFramer) Observe(message []byte) {
+	c, body := f.clock, message[postgresHeader:]
 	mayBegin := string(body) == "BEGIN\x00" || string(body) == "COMMIT\x00" // a request may end one and begin the next
 	switch {
 	case message[0] == 'S':
@@ -44,15 +46,16 @@ func (c *sessionClock) observe(message []byte) {
 	}
 }
 
-// sendWithClock sends the client's complete messages with the clock replaced, and the time before each batch. A batch
+// Take sends the client's complete messages with the clock replaced, and the time before each batch. A batch
 // waits until the previous one is answered, because only then is it known whether it continues a transaction.
-func (f *postgresFramer) sendWithClock(out *Output) {
+func (f *postgresFramer) Take(b []byte, out *framing.Output) {
 	const batchStarts, batchEnds = "PBDECQF", "QSF"
 	c := f.clock
+	c.held = append(c.held, b...)
 	for message := range postgresMessages(c.held) {
 		kind := message[0]
 		if !c.isInBatch && strings.IndexByte(batchStarts, kind) >= 0 {
-			if f.current != 0 || len(f.queue) > 0 {
+			if f.HasUnanswered() {
 				c.arrival = time.Time{}
 				return
 			}
@@ -61,21 +64,20 @@ func (f *postgresFramer) sendWithClock(out *Output) {
 		}
 		c.isInBatch = c.isInBatch && strings.IndexByte(batchEnds, kind) < 0
 		c.held = c.held[len(message):]
-		f.send(c.translate(message), out)
+		f.Send(c.translate(message), out)
 	}
 }
 
 // setClock sends the time at which a batch begins.
-func (f *postgresFramer) setClock(out *Output) {
+func (f *postgresFramer) setClock(out *framing.Output) {
 	c := f.clock
 	c.statement = c.shared.Tick(cmp.Or(c.arrival, time.Now()))
 	c.arrival = time.Time{}
-	if f.transaction == outsideTransaction {
+	if f.Transaction() == framing.OutsideTransaction {
 		c.transaction = c.statement
 	}
-	if f.transaction == outsideTransaction || f.transaction == insideTransaction {
-		f.own = true
-		f.send(ownStatement(setClockSQL(c.transaction, c.statement)), out)
+	if f.Transaction() == framing.OutsideTransaction || f.Transaction() == framing.InsideTransaction {
+		f.SendOwn(ownStatement(setClockSQL(c.transaction, c.statement)), out)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // tickingClock makes all times distinct.
@@ -22,7 +24,7 @@ func loggedIn(t *testing.T) *postgresFramer {
 	f := &postgresFramer{}
 	f.UseClock(&tickingClock{})
 	login := postgresTurns()
-	if err := f.Request([]byte(login[0]), &Output{}); err != nil {
+	if err := f.Request([]byte(login[0]), &framing.Output{}); err != nil {
 		t.Fatal(err)
 	}
 	answer(t, f, pgKinds("R")+pg('K', "\x00\x00\x00\x01")+pg('Z', "I"))
@@ -30,9 +32,9 @@ func loggedIn(t *testing.T) *postgresFramer {
 }
 
 // answer returns what a reply makes the framer send.
-func answer(t *testing.T, f Framer, reply string) Output {
+func answer(t *testing.T, f framing.Framer, reply string) framing.Output {
 	t.Helper()
-	var out Output
+	var out framing.Output
 	for rest := []byte(reply); len(rest) > 0; {
 		var err error
 		if rest, err = f.Reply(rest, &out); err != nil {
@@ -49,9 +51,11 @@ func TestClockIsSetUnseenByTheClient(t *testing.T) {
 	want := string(ownStatement(setClockSQL(now, now))) + pg('Q', replaceClock(sql, false).SQL+"\x00")
 	for _, size := range []int{1, 7, len(request)} {
 		f := loggedIn(t)
-		f.listens = true
+		if _, err := f.Reply([]byte(pg('C', "LISTEN\x00")), new(framing.Output)); err != nil {
+			t.Fatal(err)
+		}
 		f.Arrive(now)
-		var out Output
+		var out framing.Output
 		for piece := range slices.Chunk(request, size) {
 			if err := f.Request(piece, &out); err != nil {
 				t.Fatal(err)
@@ -71,7 +75,7 @@ func TestClockIsSetUnseenByTheClient(t *testing.T) {
 
 func TestEachBatchOfAPipelineGetsItsOwnTime(t *testing.T) {
 	f := loggedIn(t)
-	var out Output
+	var out framing.Output
 	batch, ready := pgKinds("BES"), pg('Z', "I")
 	if err := f.Request([]byte(batch+batch), &out); err != nil {
 		t.Fatal(err)

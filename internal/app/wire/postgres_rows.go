@@ -1,15 +1,6 @@
 package wire
 
-import (
-	_ "embed"
-	"encoding/base64"
-)
-
-// ReportRowsSQL makes PostgreSQL report the rows that each statement changes, in its present and its future tables.
-// A superuser runs it once, as one query. Every later connection to the database needs a [RowDecoder].
-//
-//go:embed report_rows.sql
-var ReportRowsSQL string
+import "encoding/base64"
 
 func newPostgresRowDecoder() RowDecoder {
 	d := newPostgres()

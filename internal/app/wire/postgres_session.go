@@ -6,7 +6,27 @@ import (
 	"database/sql"
 	"net/url"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
+
+// postgresFramer adds a virtual clock and resumed logins to the framer of PostgreSQL.
+type postgresFramer struct {
+	framing.Postgres
+	// clock is nil if the session has the server's clock.
+	clock *sessionClock
+}
+
+func newPostgresFramer(s framing.Server) framing.Framer {
+	return &postgresFramer{Postgres: framing.Postgres{Server: s}}
+}
+
+// grantPostgresTLS turns the refusal of TLS into the reply after which a client begins its handshake.
+func grantPostgresTLS(reply []byte) {
+	if len(reply) == 1 {
+		reply[0] = 'S'
+	}
+}
 
 // isPostgresControl recognizes the startup message by its length, because that message has no type.
 func isPostgresControl(b []byte) bool { return len(b) > 0 && (b[0] == 0 || b[0] == 'p' || b[0] == 'X') }
@@ -55,7 +75,7 @@ func (f *postgresFramer) TranslateRequest(b []byte, resumed []*Login) []byte {
 
 // TranslateReply gives each notification the process ID by which its sender knows itself.
 func (f *postgresFramer) TranslateReply(b []byte, resumed []*Login) {
-	if !f.listens {
+	if !f.Listens() {
 		return
 	}
 	for message := range postgresMessages(b) {
@@ -84,7 +104,7 @@ func (l *Login) sessionKeys() (shown, real []byte) {
 	return l.shown[latest][postgresHeader:], l.real[latest][postgresHeader:]
 }
 
-func postgresSource(s Server, driver string) string {
+func postgresSource(s framing.Server, driver string) string {
 	u := url.URL{Scheme: "postgres", Host: s.Address, User: url.User(s.User), Path: s.Database}
 	if s.Password != "" {
 		u.User = url.UserPassword(s.User, s.Password)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // Protocol is all that the other packages need to handle one protocol.
@@ -17,7 +18,7 @@ type Protocol struct {
 	// protocol whose server is simulated has neither, and no framer.
 	Schemes   []string
 	Port      string
-	NewFramer func(Server) Framer
+	NewFramer func(framing.Server) framing.Framer
 
 	// The remaining fields are optional. An exported method describes each function of the same name.
 
@@ -35,9 +36,9 @@ type Protocol struct {
 	Locks                        *LockMonitor
 	isCancellation, namesSession func(b []byte) bool
 
-	// These are needed if holdfast can supply the server. NewHostedFramer is for a server with a [Host].
+	// These are needed if holdfast can supply the server. NewHostedFramer is for a server with a [framing.Host].
 	newRowDecoder   func() RowDecoder
-	NewHostedFramer func(Host) Framer
+	NewHostedFramer func(framing.Host) framing.Framer
 	// IsTLSRequest reports whether the next reply to a client's latest write decides about TLS. GrantTLS changes that
 	// reply, which a framer always makes a refusal.
 	IsTLSRequest func(written []byte) bool
@@ -67,7 +68,7 @@ var protocols = []*Protocol{
 	{
 		Name: Postgres, Title: trace.Postgres.Title(), Schemes: []string{"postgres", "postgresql"}, Port: "5432",
 		newDecoder:  func() Decoder { return newPostgres() },
-		NewFramer:   func(s Server) Framer { return &postgresFramer{server: s} },
+		NewFramer:   newPostgresFramer,
 		outcome:     sqlOutcome,
 		stableReply: withoutTableIDs,
 		newHandshake: func(password string, keys KeyCache) handshake {
@@ -81,7 +82,7 @@ var protocols = []*Protocol{
 		isCancellation: isPostgresCancellation,
 		namesSession:   namesPostgresSession,
 		newRowDecoder:  newPostgresRowDecoder,
-		IsTLSRequest:   isPostgresTLSRequest,
+		IsTLSRequest:   framing.IsPostgresTLSRequest,
 		GrantTLS:       grantPostgresTLS,
 		OtherNames:     []string{"pgsql"},
 		OtherPorts:     []string{"6432"}, // PgBouncer
@@ -90,7 +91,7 @@ var protocols = []*Protocol{
 	{
 		Name: MySQL, Title: trace.MySQL.Title(), Schemes: []string{"mysql", "mariadb"}, Port: "3306",
 		newDecoder:       func() Decoder { return newMySQL() },
-		NewFramer:        func(Server) Framer { return &mysqlFramer{} },
+		NewFramer:        func(framing.Server) framing.Framer { return &mysqlFramer{} },
 		outcome:          sqlOutcome,
 		stableRequest:    withoutStatementIDs,
 		newHandshake:     func(password string, _ KeyCache) handshake { return &mysqlHandshake{password: password} },
@@ -110,7 +111,7 @@ var protocols = []*Protocol{
 	{
 		Name: HTTP, Title: "HTTP", Schemes: []string{"http", "https"}, Port: "80",
 		newDecoder: func() Decoder { return &http1{} },
-		NewFramer:  func(Server) Framer { return &httpFramer{} },
+		NewFramer:  func(framing.Server) framing.Framer { return &httpFramer{} },
 	},
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // missingParts returns what an entry of the table lacks.
@@ -43,7 +44,7 @@ func missingParts(p *Protocol) (missing []string) {
 		require(p.isCancellation != nil && p.namesSession != nil, "isCancellation and namesSession")
 	}
 	if p.NewFramer != nil {
-		_, isClocked := p.NewFramer(Server{}).(ClockedFramer)
+		_, isClocked := p.NewFramer(framing.Server{}).(ClockedFramer)
 		require(isClocked == kind.CanRewriteClock(), "both or neither of a ClockedFramer and the trait rewritableClock")
 	}
 	return missing
@@ -59,7 +60,7 @@ func TestEveryProtocolIsComplete(t *testing.T) {
 
 // The network finds these abilities by type assertions, so a changed signature would lose one without an error.
 var (
-	_ Notifier   = (*postgresFramer)(nil)
-	_ Translator = (*postgresFramer)(nil)
-	_ Streamer   = (*httpFramer)(nil)
+	_ framing.Notifier = (*postgresFramer)(nil)
+	_ Translator       = (*postgresFramer)(nil)
+	_ framing.Streamer = (*httpFramer)(nil)
 )

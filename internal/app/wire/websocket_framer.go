@@ -1,6 +1,10 @@
 package wire
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
+)
 
 // websocketFramer follows a WebSocket (RFC 6455). That protocol does not specify whether a message has a
 // reply, so every reply is optional, and takes as long as [optionalTimeout] to rule out. A client
@@ -21,7 +25,7 @@ type websocketFramer struct {
 const maxUnanswered = 2
 
 // When such a message arrives is a matter of real time, so no seed could repeat the run.
-const errUnasked = Unsupported("a WebSocket message that the server sends on its own")
+const errUnasked = framing.Unsupported("a WebSocket message that the server sends on its own")
 
 // The opcodes of control frames. Those of messages are lower.
 const (
@@ -30,7 +34,7 @@ const (
 	opPong  = 10
 )
 
-func (f *websocketFramer) Request(b []byte, out *Output) error {
+func (f *websocketFramer) Request(b []byte, out *framing.Output) error {
 	out.ToServer = append(out.ToServer, b...)
 	f.listening = false
 	for len(b) > 0 {
@@ -49,7 +53,7 @@ func (f *websocketFramer) Request(b []byte, out *Output) error {
 	return nil
 }
 
-func (f *websocketFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
+func (f *websocketFramer) Reply(b []byte, out *framing.Output) (rest []byte, err error) {
 	s := &f.received
 	rest, complete := s.scan(b)
 	if s.opcode() != opPing {
@@ -71,7 +75,7 @@ func (f *websocketFramer) Reply(b []byte, out *Output) (rest []byte, err error) 
 	return rest, nil
 }
 
-func (f *websocketFramer) answerPing(out *Output) {
+func (f *websocketFramer) answerPing(out *framing.Output) {
 	const final, masked = 0x80, 0x80
 	if payload := f.received.control; len(f.sent.header) == 0 && !f.clientClosed {
 		out.ToServer = append(out.ToServer, final|opPong, masked|byte(len(payload)), 0, 0, 0, 0)
@@ -80,7 +84,7 @@ func (f *websocketFramer) answerPing(out *Output) {
 }
 
 // unasked takes what the server has sent since the client stopped waiting for replies.
-func (f *websocketFramer) unasked(b []byte, out *Output) (err error) {
+func (f *websocketFramer) unasked(b []byte, out *framing.Output) (err error) {
 	f.listening, f.pongs = false, 0
 	for len(b) > 0 && err == nil {
 		b, err = f.Reply(b, out)
@@ -91,9 +95,9 @@ func (f *websocketFramer) unasked(b []byte, out *Output) (err error) {
 // isDue reports whether the server owes the client a control frame.
 func (f *websocketFramer) isDue() bool { return !f.serverClosed && (f.pongs > 0 || f.clientClosed) }
 
-func (f *websocketFramer) Status() Status {
+func (f *websocketFramer) Status() framing.Status {
 	begun := len(f.received.header) > 0 || f.received.inMessage
-	return Status{
+	return framing.Status{
 		Expecting: f.listening || f.isDue() || begun, Optional: !begun,
 		Closing: f.clientClosed && f.serverClosed,
 	}

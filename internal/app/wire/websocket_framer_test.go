@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 const (
@@ -28,7 +30,7 @@ func TestWebSocketFramesInAnyPieces(t *testing.T) {
 }
 
 func TestWebSocketWaitsOnlyForWhatMayCome(t *testing.T) {
-	f, out := &websocketFramer{}, &Output{}
+	f, out := &websocketFramer{}, &framing.Output{}
 	for i, want := range []bool{true, true, false} {
 		_ = f.Request([]byte(clientText), out)
 		if f.Status().Expecting != want {

@@ -1,5 +1,5 @@
 // What the libraries for holdfast's own database servers have in common: the memory through which holdfast controls
-// the sessions. internal/app/database/sessions_linux.go is the other end, and has the same layout and constants.
+// the sessions. internal/world/database/sessions_linux.go is the other end, and has the same layout and constants.
 #ifndef HOLDFAST_DATABASE_H
 #define HOLDFAST_DATABASE_H
 

@@ -44,7 +44,7 @@ HIDDEN int wants_reports(void);
 HIDDEN void add_note(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 // The fields are in the structure THD, except for UNDO_RECORDS in InnoDB's trx_t. The bits describe the calling
-// trigger. internal/app/database has the same constants.
+// trigger. internal/world/database has the same constants.
 enum field { INSERT_ID, HAS_INSERT_ID, ROW_COUNT, ROLLBACK_COUNT, UNDO_RECORDS, SQL_MODE, FIELDS };
 enum { BEFORE_INSERT = 1, AFTER_INSERT, AFTER_DELETE, TRIGGER_EVENT = 3 };
 enum { HAS_OTHER_TRIGGER = 4, KEEPS_IDENTICAL_ROWS = 8 };

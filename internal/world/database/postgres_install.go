@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"strconv"
 
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 	"github.com/holdfast-io/holdfast/internal/system/pginstall"
 )
 
@@ -51,7 +50,7 @@ func firstUsablePostgres(dirs []string) (Installation, error) {
 		}
 		release, _ := strconv.Atoi(string(m[1])) // it has only digits
 		if release >= oldestPostgres {
-			return Installation{Kind: trace.Postgres, Program: program, Release: release}, nil
+			return Installation{Kind: Postgres, Program: program, Release: release}, nil
 		}
 		problem = fmt.Sprintf("%s has release %d", dir, release)
 	}

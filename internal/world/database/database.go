@@ -3,8 +3,7 @@
 //
 // A [Template] is a data directory that no server uses. Each [Server] runs on a copy of a template, and returns to that
 // state before each run. A library in internal/world/virtual/library gives the server its clock, and lets holdfast
-// control
-// each [Session].
+// control each [Session].
 //
 // The files whose names begin with postgres or mysql have all that differs between the servers.
 //
@@ -21,15 +20,20 @@
 //   - On MariaDB, the reply to the DELETE of a whole table of MyISAM has the flag that no index was used.
 package database
 
-import (
-	"os/exec"
+import "os/exec"
 
-	"github.com/holdfast-io/holdfast/internal/app/trace"
-)
+// Kind is a kind of server, and the name of its protocol.
+type Kind string
+
+// The kinds of servers.
+const Postgres, MySQL Kind = "postgres", "mysql"
+
+// MaxRows is the most rows that MySQL reports for one cascade. Beyond that it reports unknown rows.
+const MaxRows = 50
 
 // Installation is an installed release of a server.
 type Installation struct {
-	Kind trace.Kind
+	Kind Kind
 	// Program is the path of the server, and Release is its major version.
 	Program string
 	Release int
@@ -38,8 +42,8 @@ type Installation struct {
 }
 
 // Find returns the server of a kind that is in the search path, or else one that a system package has installed.
-func Find(kind trace.Kind) (Installation, error) {
-	if kind == trace.MySQL {
+func Find(kind Kind) (Installation, error) {
+	if kind == MySQL {
 		return findMySQL()
 	}
 	return findPostgres()
@@ -47,15 +51,18 @@ func Find(kind trace.Kind) (Installation, error) {
 
 // Title returns the name of the server in messages.
 func (i Installation) Title() string {
-	if i.IsMariaDB {
+	switch {
+	case i.IsMariaDB:
 		return "MariaDB"
+	case i.Kind == MySQL:
+		return "MySQL"
 	}
-	return i.Kind.Title()
+	return "PostgreSQL"
 }
 
 // Files returns patterns of the files that change with the version of the server or of an extension.
 func (i Installation) Files() []string {
-	if i.Kind == trace.Postgres {
+	if i.Kind == Postgres {
 		return append(postgresExtensions(i), i.Program)
 	}
 	return []string{i.Program}

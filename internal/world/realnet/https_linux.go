@@ -1,4 +1,4 @@
-package backend
+package realnet
 
 import (
 	"crypto/tls"

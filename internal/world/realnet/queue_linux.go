@@ -1,4 +1,4 @@
-package backend
+package realnet
 
 import (
 	"bytes"
@@ -9,7 +9,7 @@ import (
 // repeats a blocked one is queued here, and sent when that one has been answered.
 
 // mustQueue reports whether the request of c would only wait behind an equal one.
-func (n *Network) mustQueue(c *conn) (repeats bool) {
+func (n *Network) mustQueue(c *Conn) (repeats bool) {
 	for _, o := range n.conns {
 		if o == c || o.server != c.server || !o.busy() {
 			continue
@@ -25,7 +25,7 @@ func (n *Network) mustQueue(c *conn) (repeats bool) {
 
 // dequeueNext sends the oldest request that need not be queued any longer, if there is one.
 func (n *Network) dequeueNext() bool {
-	i := slices.IndexFunc(n.queue, func(c *conn) bool { return !n.mustQueue(c) })
+	i := slices.IndexFunc(n.queue, func(c *Conn) bool { return !n.mustQueue(c) })
 	if i >= 0 {
 		n.queue[i].dequeue()
 	}
@@ -33,7 +33,7 @@ func (n *Network) dequeueNext() bool {
 }
 
 // dequeue sends the request of c if it is queued.
-func (c *conn) dequeue() {
+func (c *Conn) dequeue() {
 	n := c.network
 	if i := slices.Index(n.queue, c); i >= 0 {
 		n.queue = slices.Delete(n.queue, i, i+1)

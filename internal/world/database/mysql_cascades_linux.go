@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // A cascade of a foreign key fires no trigger, and a trigger that read the child tables would lock their rows. So the
@@ -55,7 +53,7 @@ func (m *mysql) Answer(ctx context.Context, session Session) {
 	}
 	delete(m.images, session.id)
 	answer := strings.Join(append(reports, "\x00"), "\x00")
-	if len(reports) > trace.MaxRows || len(answer) > len(m.shared.answer) {
+	if len(reports) > MaxRows || len(answer) > len(m.shared.answer) {
 		answer = unknownRows + "\x00\x00"
 	}
 	copy(m.shared.answer[:], answer)

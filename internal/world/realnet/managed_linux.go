@@ -1,4 +1,4 @@
-package backend
+package realnet
 
 import (
 	"cmp"
@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/database"
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/database"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // The managed server is holdfast's own database. One of its sessions runs at a time: a session that waits for a lock
@@ -33,7 +33,7 @@ type managed struct {
 	skew      skew
 }
 
-// Manage makes a server of holdfast's own answer for the addresses that are [wire.Server.Managed]. The first
+// Manage makes a server of holdfast's own answer for the addresses that are [framing.Server.Managed]. The first
 // connection of each run resets that server.
 func (n *Network) Manage(server *database.Server) { n.managed.server = server }
 
@@ -66,18 +66,17 @@ func (n *Network) finishManaged() {
 	n.managed = managed{server: n.managed.server}
 }
 
-// newFramer returns the framer of a new connection.
-func (n *Network) newFramer(s Server) wire.Framer {
-	protocol := wire.Lookup(s.Protocol)
-	if s.Managed && n.managed.server.Host() != nil {
-		return protocol.NewHostedFramer(realTimeHost{n.managed.server.Host(), n})
+// Host returns what the framers of the managed server need from it, or nil if they need nothing.
+func (n *Network) Host() framing.Host {
+	if host := n.managed.server.Host(); host != nil {
+		return realTimeHost{host, n}
 	}
-	return protocol.NewFramer(s)
+	return nil
 }
 
 // realTimeHost leaves the simulation for the calls that send statements.
 type realTimeHost struct {
-	wire.Host
+	framing.Host
 	network *Network
 }
 
@@ -95,7 +94,7 @@ func (n *Network) setManagedClock() {
 }
 
 // session returns the connection's session. It is gone for another server, and until the login is over.
-func (c *conn) session() database.Session {
+func (c *Conn) session() database.Session {
 	if !c.server.Managed {
 		return database.Session{}
 	}
@@ -103,7 +102,7 @@ func (c *conn) session() database.Session {
 }
 
 // prepareManaged readies the managed server for a request that the framer has taken.
-func (c *conn) prepareManaged() {
+func (c *Conn) prepareManaged() {
 	n := c.network
 	n.setManagedClock()
 	var err error
@@ -112,14 +111,14 @@ func (c *conn) prepareManaged() {
 }
 
 // answerSession lets the connection's session continue if it has stopped for a question.
-func (c *conn) answerSession() {
+func (c *Conn) answerSession() {
 	if n, session := c.network, c.session(); session.State() == database.Asking {
 		n.inRealTime(func() { n.managed.server.Host().Answer(n.ctx, session) })
 	}
 }
 
 // awaitRest waits until the connection's session has done all that it can, and returns its state.
-func (c *conn) awaitRest() database.State {
+func (c *Conn) awaitRest() database.State {
 	const interval = 5 * time.Millisecond
 	n, session := c.network, c.session()
 	for waited := time.Duration(0); !session.Await(interval); waited += interval {
@@ -132,7 +131,7 @@ func (c *conn) awaitRest() database.State {
 }
 
 // resume lets a parked session continue, and reports whether that has changed anything.
-func (c *conn) resume() (hasProgressed bool) {
+func (c *Conn) resume() (hasProgressed bool) {
 	c.awaitRest() // a barrier may have woken the session
 	session := c.session()
 	waits := session.Waits()
@@ -142,7 +141,7 @@ func (c *conn) resume() (hasProgressed bool) {
 }
 
 // isParked reports whether the connection's session is parked, and has sent nothing that is unread.
-func (c *conn) isParked() bool {
+func (c *Conn) isParked() bool {
 	state := c.session().State()
 	if !state.IsParked() || c.poll(0) {
 		return false
@@ -152,7 +151,7 @@ func (c *conn) isParked() bool {
 }
 
 // endIfGone passes on the last words of an idle session that the server has ended, and reports whether it did.
-func (c *conn) endIfGone() bool {
+func (c *Conn) endIfGone() bool {
 	if c.ended || c.busy() || c.awaitRest() != database.Gone {
 		return false
 	}
@@ -186,7 +185,7 @@ func (n *Network) scheduleTimer() {
 }
 
 // nextDeadline returns the connection whose session has the earliest timer, or nil.
-func (n *Network) nextDeadline() (first *conn, earliest time.Time) {
+func (n *Network) nextDeadline() (first *Conn, earliest time.Time) {
 	for _, c := range n.conns {
 		if deadline, ok := c.session().Deadline(); ok && (first == nil || deadline.Before(earliest)) {
 			first, earliest = c, deadline

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // mysqlRun is what the requests of one run have shown.
@@ -46,7 +46,7 @@ const prepareCommand, executeCommand, commandAt = 0x16, 0x17, 4
 // isDefinition matches a query that is DDL. The catalog is read only after a series of those.
 var isDefinition = regexp.MustCompile(`^(?s:.){4}\x03(\x00\x01)?\s*(create|alter|drop|rename)\s`)
 
-func (m *mysql) prepare(ctx context.Context, connection wire.Status, request []byte) error {
+func (m *mysql) prepare(ctx context.Context, connection framing.Status, request []byte) error {
 	if len(request) <= commandAt {
 		return nil
 	}
@@ -123,10 +123,10 @@ func (m *mysql) noteTimeouts(text []byte) {
 	}
 }
 
-// Seed implements [wire.Host].
+// Seed implements [framing.Host].
 func (m *mysql) Seed() uint64 { return m.seed }
 
-// Database implements [wire.Host]. Once there are tables, an unknown name leads to the database that has most of them.
+// Database implements [framing.Host]. Once there are tables, an unknown name leads to the database that has most of them.
 // Before that, the first name that a client asks for is created, because tools such as Flyway look it up.
 func (m *mysql) Database(name string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
@@ -168,7 +168,7 @@ var onlyInMySQL = regexp.MustCompile(`(?i)Unknown collation: 'utf8mb4_\w*0900_\w
 	`FUNCTION \S+\.(UUID_TO_BIN|BIN_TO_UUID|ANY_VALUE|REGEXP_LIKE) does not exist|` +
 	"to use near '(>>?\\s*['\"]\\$|SHARE\\b|OF\\s|MEMBER OF|AS [`\\w]+\\s+ON DUPLICATE)")
 
-// NoteError implements [wire.Host].
+// NoteError implements [framing.Host].
 func (m *mysql) NoteError(message string) {
 	if refusal := onlyInMySQL.FindString(message); refusal != "" && m.template.IsMariaDB {
 		const format = "the installed server is MariaDB, which refuses SQL of MySQL 8 (%s). Install MySQL 8, " +

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
 // These are the first releases whose waits for rows work as the library expects.
@@ -60,7 +58,7 @@ func firstUsableMySQL(programs []string) (Installation, error) {
 			continue
 		}
 		program, err := filepath.EvalSymlinks(program) // its other files are beside the program itself
-		return Installation{Kind: trace.MySQL, Program: program, Release: version[0], IsMariaDB: isMariaDB}, err
+		return Installation{Kind: MySQL, Program: program, Release: version[0], IsMariaDB: isMariaDB}, err
 	}
 	const format = "the server of MySQL 8.0.30 or MariaDB 10.6, or a later one, is needed, and %s. Install one: %s"
 	return Installation{}, fmt.Errorf(format, problem, mariaDBPackages.installCommand())

@@ -14,9 +14,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/internal/app/trace"
-	"github.com/holdfast-io/holdfast/internal/app/wire"
 	"github.com/holdfast-io/holdfast/internal/system/child"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // timeout is the real time that a start, a stop or a statement of holdfast's own may take.
@@ -37,7 +36,7 @@ type product struct {
 }
 
 func (t *Template) product() product {
-	if t.Kind == trace.MySQL {
+	if t.Kind == MySQL {
 		return mysqlProduct()
 	}
 	return postgresProduct()
@@ -48,7 +47,7 @@ type engine interface {
 	// reset makes the server run with the data of its template. It may call [Server.restart].
 	reset(ctx context.Context) error
 	// prepare readies the server for a request of a connection.
-	prepare(ctx context.Context, connection wire.Status, request []byte) error
+	prepare(ctx context.Context, connection framing.Status, request []byte) error
 	// finish makes the data ready for runs, and asks the server to shut down. It returns remarks about what a test
 	// then lacks.
 	finish(ctx context.Context) (remarks []string, err error)
@@ -226,13 +225,13 @@ func (s *Server) Stop() {
 }
 
 // Prepare readies the server for a request of a connection.
-func (s *Server) Prepare(ctx context.Context, connection wire.Status, request []byte) error {
+func (s *Server) Prepare(ctx context.Context, connection framing.Status, request []byte) error {
 	return s.engine.prepare(ctx, connection, request)
 }
 
 // Host is what the connections of some servers need besides [Server.Prepare].
 type Host interface {
-	wire.Host
+	framing.Host
 	// Answer lets a session continue that is [Asking].
 	Answer(ctx context.Context, session Session)
 	// Obstacle returns why the run since the reset cannot be judged, or nil.

@@ -1,4 +1,4 @@
-package wire
+package framing
 
 import (
 	"bytes"
@@ -8,13 +8,16 @@ import (
 	"strings"
 )
 
-// postgresFramer follows the server through the client's messages, and matches each with the last
+// Postgres follows a PostgreSQL server through the client's messages, and matches each with the last
 // one that answers it.
-type postgresFramer struct {
-	server         Server
+type Postgres struct {
+	// Server is the other end, and Rewriter may be nil.
+	Server   Server
+	Rewriter Rewriter
+
 	state          Status
 	started        bool
-	sent, received scanner
+	sent, received Scanner
 
 	current byte   // the kind of the message that is being answered, or 0
 	queue   []byte // the kinds of those behind it
@@ -30,12 +33,19 @@ type postgresFramer struct {
 	isIdle      bool
 	// own is set while the server answers holdfast's own messages.
 	own bool
-	// clock is nil if the session has the server's clock.
-	clock *sessionClock
+}
+
+// Rewriter changes a client's messages after the first one.
+type Rewriter interface {
+	// Take gets the client's bytes, and passes them on with [Postgres.Send] when it sees fit. It is also called
+	// without bytes whenever the server has become ready for a query.
+	Take(b []byte, out *Output)
+	// Observe gets the start of each message of the server.
+	Observe(message []byte)
 }
 
 // These are the transaction statuses in which a session accepts any statement.
-const outsideTransaction, insideTransaction = 'I', 'T'
+const OutsideTransaction, InsideTransaction = 'I', 'T'
 
 // ownAnswers are the kinds of message that answer holdfast's own messages. A notification or an error that comes
 // in between is for the client.
@@ -45,8 +55,10 @@ const ownAnswers = "123CZ"
 const maxStartup = 10_004
 
 var (
-	postgresStartup = format{header: 4, kept: maxStartup, size: func(h []byte) int { return min(postgresLength(h), maxStartup+1) }}
-	postgresMessage = format{header: 5, kept: 40, size: func(h []byte) int { return 1 + postgresLength(h[1:]) }}
+	postgresStartup = Format{
+		Header: 4, Kept: maxStartup, Size: func(h []byte) int { return min(postgresLength(h), maxStartup+1) },
+	}
+	postgresMessage = Format{Header: 5, Kept: 40, Size: func(h []byte) int { return 1 + postgresLength(h[1:]) }}
 )
 
 func postgresLength(b []byte) int { return int(binary.BigEndian.Uint32(b) & (1<<30 - 1)) }
@@ -56,35 +68,35 @@ var postgresAnswers = map[byte]string{'P': "1", 'B': "2", 'C': "3", 'D': "Tn", '
 
 func flushes(kind byte) bool { return strings.IndexByte("SQFHX", kind) >= 0 }
 
-func (f *postgresFramer) Request(b []byte, out *Output) error {
+// Request implements [Framer].
+func (f *Postgres) Request(b []byte, out *Output) error {
 	var message []byte
 	for !f.started && len(b) > 0 {
 		f.state.Withheld = false
 		if f.sent.length == 0 && b[0] != 0 { // no length is that large
 			return ErrTLS
 		}
-		if message, b = f.sent.scan(b, postgresStartup); message == nil {
+		if message, b = f.sent.Scan(b, postgresStartup); message == nil {
 			continue
 		}
 		if err := f.start(message, out); err != nil {
 			return err
 		}
 	}
-	if f.clock == nil {
-		f.send(b, out)
-		return nil
+	if f.Rewriter == nil {
+		f.Send(b, out)
+	} else {
+		f.Rewriter.Take(b, out)
 	}
-	f.clock.held = append(f.clock.held, b...)
-	f.sendWithClock(out)
 	return nil
 }
 
-// send passes bytes to the server, and notes the answers that they call for.
-func (f *postgresFramer) send(b []byte, out *Output) {
+// Send passes bytes to the server, and notes the answers that they call for.
+func (f *Postgres) Send(b []byte, out *Output) {
 	var message []byte
 	out.ToServer = append(out.ToServer, b...)
 	for len(b) > 0 {
-		if message, b = f.sent.scan(b, postgresMessage); message != nil && message[0] != 'd' { // CopyData has no answer
+		if message, b = f.sent.Scan(b, postgresMessage); message != nil && message[0] != 'd' { // CopyData has no answer
 			f.queue = append(f.queue, message[0])
 			if flushes(message[0]) {
 				f.flushes++
@@ -94,24 +106,33 @@ func (f *postgresFramer) send(b []byte, out *Output) {
 	}
 }
 
+// SendOwn is like [Postgres.Send] for messages that end with a Sync, and whose answers the client does not get.
+func (f *Postgres) SendOwn(b []byte, out *Output) {
+	f.own = true
+	f.Send(b, out)
+}
+
+// HasUnanswered reports whether the server has yet to answer a message.
+func (f *Postgres) HasUnanswered() bool { return f.current != 0 || len(f.queue) > 0 }
+
+// Transaction returns the server's latest transaction status.
+func (f *Postgres) Transaction() byte { return f.transaction }
+
+// Listens reports whether the client has sent LISTEN.
+func (f *Postgres) Listens() bool { return f.listens }
+
 // startupHeader is the length of a first message up to its parameters.
 const startupHeader = 8
 
-// grantPostgresTLS turns the refusal of TLS into the reply after which a client begins its handshake.
-func grantPostgresTLS(reply []byte) {
-	if len(reply) == 1 {
-		reply[0] = 'S'
-	}
-}
-
-func isPostgresTLSRequest(message []byte) bool {
+// IsPostgresTLSRequest reports whether a client's first message asks for TLS.
+func IsPostgresTLSRequest(message []byte) bool {
 	return string(message) == "\x00\x00\x00\x08\x04\xd2\x16\x2f"
 }
 
 // start handles a connection's first message. It declines a request for encryption.
-func (f *postgresFramer) start(message []byte, out *Output) error {
+func (f *Postgres) start(message []byte, out *Output) error {
 	const gssapi = "\x04\xd2\x16\x30"
-	if isTLS := isPostgresTLSRequest(message); isTLS || string(message[4:]) == gssapi {
+	if isTLS := IsPostgresTLSRequest(message); isTLS || string(message[4:]) == gssapi {
 		out.ToClient, f.state.Withheld = append(out.ToClient, 'N'), isTLS
 		return nil
 	}
@@ -126,13 +147,13 @@ func (f *postgresFramer) start(message []byte, out *Output) error {
 	}
 	switch {
 	case f.state.User == "": // a request to cancel a query
-	case f.server.Managed:
+	case f.Server.Managed:
 		message = withDatabase(message, ManagedPostgresName)
-	case f.server.Clone != "":
-		if cmp.Or(f.state.Database, f.state.User) != f.server.Database {
+	case f.Server.Clone != "":
+		if cmp.Or(f.state.Database, f.state.User) != f.Server.Database {
 			return Unsupported("another database than the cloned one")
 		}
-		message = withDatabase(message, f.server.Clone)
+		message = withDatabase(message, f.Server.Clone)
 	}
 	out.ToServer = append(out.ToServer, message...)
 	return nil
@@ -147,7 +168,7 @@ func withDatabase(message []byte, name string) []byte {
 
 // advance takes messages off the queue until one needs an answer. A client may have sent the data
 // of a COPY before the server asks for it.
-func (f *postgresFramer) advance() {
+func (f *Postgres) advance() {
 	for len(f.queue) > 0 && (f.current == 0 || f.clientsTurn) {
 		kind := f.queue[0]
 		f.queue, f.isIdle = f.queue[1:], false
@@ -164,8 +185,9 @@ func (f *postgresFramer) advance() {
 	}
 }
 
-func (f *postgresFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
-	message, rest := f.received.scan(b, postgresMessage)
+// Reply implements [Framer].
+func (f *Postgres) Reply(b []byte, out *Output) (rest []byte, err error) {
+	message, rest := f.received.Scan(b, postgresMessage)
 	if isOwn := f.own && strings.IndexByte(ownAnswers, f.received.start[0]) >= 0; !isOwn {
 		out.ToClient = append(out.ToClient, b[:len(b)-len(rest)]...)
 	}
@@ -175,8 +197,8 @@ func (f *postgresFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 	if message[0] == 'Z' {
 		f.transaction, f.isIdle, f.own = message[len(message)-1], true, false
 	}
-	if f.clock != nil {
-		f.clock.observe(message)
+	if f.Rewriter != nil {
+		f.Rewriter.Observe(message)
 	}
 	const authenticated, finalSASL = 0, 12
 	f.listens = f.listens || message[0] == 'C' && bytes.Equal(message[5:], []byte("LISTEN\x00"))
@@ -195,25 +217,26 @@ func (f *postgresFramer) Reply(b []byte, out *Output) (rest []byte, err error) {
 		f.current = 0
 	}
 	f.advance()
-	if f.clock != nil && message[0] == 'Z' {
-		f.sendWithClock(out)
+	if f.Rewriter != nil && message[0] == 'Z' {
+		f.Rewriter.Take(nil, out)
 	}
 	return rest, nil
 }
 
 // FetchNotifications sends a Sync for an idle client that listens, and reports whether it did. A server sends the
 // notifications of all committed transactions before it answers that.
-func (f *postgresFramer) FetchNotifications(out *Output) bool {
-	isBetweenTransactions := f.isIdle && f.transaction == outsideTransaction
+func (f *Postgres) FetchNotifications(out *Output) bool {
+	isBetweenTransactions := f.isIdle && f.transaction == OutsideTransaction
 	if !f.listens || !isBetweenTransactions || f.sent.length > 0 {
 		return false
 	}
-	out.ToServer = append(out.ToServer, postgresMessageOf('S', "")...)
+	out.ToServer = append(out.ToServer, "S\x00\x00\x00\x04"...)
 	f.current, f.isIdle, f.own = 'S', false, true
 	return true
 }
 
-func (f *postgresFramer) Status() Status {
+// Status implements [Framer].
+func (f *Postgres) Status() Status {
 	f.state.Expecting = f.current != 0 && !f.clientsTurn && (flushes(f.current) || f.flushes > 0)
 	return f.state
 }

@@ -1,4 +1,4 @@
-package backend
+package realnet
 
 import (
 	"cmp"
@@ -12,24 +12,23 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
-// conn is one connection. Its fields are guarded by the network's lock.
-type conn struct {
+// Conn is one connection. Its fields are guarded by the network's lock.
+type Conn struct {
 	net.Conn // nil: its users need no addresses or deadlines
 	network  *Network
-	server   Server
+	server   framing.Server
 	fd       int
-	protocol *wire.Protocol
-	framer   wire.Framer
-	login    *wire.Login
+	protocol Protocol
+	framer   framing.Framer
 
 	request  []byte   // the latest
 	blockers []uint32 // the sessions that it may be waiting for
 
 	// out has the incomplete reply, and what the server has yet to take.
-	out wire.Output
+	out framing.Output
 	// The framer gets bytes only while it expects some. What the server has sent before it was
 	// its turn waits in early, and so does the end of the connection: when they came is a matter
 	// of real time.
@@ -49,16 +48,16 @@ type conn struct {
 
 // expecting reports whether the server has more to send. After the client has closed the
 // connection that is its end, by which the server has released its locks.
-func (c *conn) expecting() bool {
+func (c *Conn) expecting() bool {
 	state := c.framer.Status()
 	return !c.ended && (c.closed || state.Expecting && !(state.Optional && c.gaveUp))
 }
 
-func (c *conn) busy() bool { return c.expecting() || !c.ended && len(c.out.ToServer) > 0 }
+func (c *Conn) busy() bool { return c.expecting() || !c.ended && len(c.out.ToServer) > 0 }
 
 // await sends the request and reads until the reply is complete. It reports false if the request
 // is blocked instead.
-func (c *conn) await() bool {
+func (c *Conn) await() bool {
 	n := c.network
 	for silent := time.Duration(0); c.exchange(); {
 		c.answerSession()
@@ -84,7 +83,7 @@ func (c *conn) await() bool {
 	c.ended = c.ended || c.framer.Status().Closing
 	if c.ended {
 		_ = unix.Close(c.fd)
-		n.conns = slices.DeleteFunc(n.conns, func(o *conn) bool { return o == c })
+		n.conns = slices.DeleteFunc(n.conns, func(o *Conn) bool { return o == c })
 	}
 	c.deliver(c.out.ToClient, false)
 	c.out.ToClient = nil
@@ -95,21 +94,21 @@ func (c *conn) await() bool {
 }
 
 // failSilent fails the run because the server has been silent for too long.
-func (c *conn) failSilent(silent time.Duration) {
+func (c *Conn) failSilent(silent time.Duration) {
 	const format = "%s has not replied within %v of real time, or its reply is a stream that does not end"
 	c.network.failure = cmp.Or(c.network.failure, fmt.Errorf(format, c.server.Address, silent.Round(time.Second)))
 	c.ended = true
 }
 
 // exchange does what needs no waiting, and reports whether the connection is still busy.
-func (c *conn) exchange() bool {
+func (c *Conn) exchange() bool {
 	for len(c.early) > 0 && c.expecting() {
 		var err error
 		c.early, err = c.framer.Reply(c.early, &c.out)
 		c.fail(err)
 	}
 	if len(c.out.ToClient)+len(c.early) > maxReply {
-		c.fail(wire.Unsupported(fmt.Sprintf("a reply of more than %d MiB", maxReply>>20)))
+		c.fail(framing.Unsupported(fmt.Sprintf("a reply of more than %d MiB", maxReply>>20)))
 	}
 	c.send()
 	c.ended = c.ended || c.hungUp && c.expecting()
@@ -117,16 +116,16 @@ func (c *conn) exchange() bool {
 }
 
 // fail ends the run because of what a framer cannot follow, unless err is nil.
-func (c *conn) fail(err error) {
+func (c *Conn) fail(err error) {
 	if err != nil {
 		c.network.cannotFollow(c.server, err)
-		c.ended, c.out = true, wire.Output{}
+		c.ended, c.out = true, framing.Output{}
 	}
 }
 
 // send sends as much as the socket takes. To wait for room would be a deadlock with a server that
 // replies while it reads, or that waits for a lock.
-func (c *conn) send() {
+func (c *Conn) send() {
 	for len(c.out.ToServer) > 0 {
 		size, err := unix.SendmsgN(c.fd, c.out.ToServer, nil, nil, unix.MSG_NOSIGNAL|unix.MSG_DONTWAIT)
 		switch {
@@ -145,7 +144,7 @@ func (c *conn) send() {
 }
 
 // poll waits for the socket and reads from it. It reports whether anything happened.
-func (c *conn) poll(wait time.Duration) bool {
+func (c *Conn) poll(wait time.Duration) bool {
 	socket := []unix.PollFd{{Fd: int32(c.fd), Events: unix.POLLIN}}
 	if len(c.out.ToServer) > 0 {
 		socket[0].Events |= unix.POLLOUT
@@ -161,7 +160,7 @@ func (c *conn) poll(wait time.Duration) bool {
 }
 
 // deliver schedules bytes, or the end of the connection, for an instant of their own.
-func (c *conn) deliver(b []byte, end bool) {
+func (c *Conn) deliver(b []byte, end bool) {
 	if c.receive != nil {
 		c.receive(b, end)
 		return
@@ -179,21 +178,23 @@ func (c *conn) deliver(b []byte, end bool) {
 	time.AfterFunc(time.Until(at), func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		c.translateReply(b)
+		if f := c.protocol.Filter; f != nil {
+			f.FilterReply(b)
+		}
 		c.inTransit = c.inTransit[len(b):]
 		c.inbox, c.over, c.deliveredAt = append(c.inbox, b...), c.over || end, time.Now()
 		c.notify()
 	})
 }
 
-func (c *conn) notify() {
+func (c *Conn) notify() {
 	select {
 	case c.arrived <- struct{}{}:
 	default:
 	}
 }
 
-func (c *conn) Write(b []byte) (int, error) {
+func (c *Conn) Write(b []byte) (int, error) {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
 	if c.closed || c.ended {
@@ -205,16 +206,20 @@ func (c *conn) Write(b []byte) (int, error) {
 			"%s closed a connection before the login, while virtual time waited for other workers; %s",
 			c.server.Address, c.protocol.LoginTimeout))
 	}
-	request, ok := c.translateRequest(b)
+	request, ok := b, true
+	if f := c.protocol.Filter; f != nil {
+		request, ok = f.FilterRequest(b)
+	}
 	if !ok {
 		return 0, syscall.EPIPE
 	}
-	for c.protocol.IsCancellation(b) && len(n.queue) > 0 {
+	isCancellation := c.protocol.IsCancellation != nil && c.protocol.IsCancellation(b)
+	for isCancellation && len(n.queue) > 0 {
 		n.queue[0].dequeue()
 	}
 	c.dequeue()
 	c.request = slices.Clone(request)
-	if f, ok := c.framer.(wire.ClockedFramer); ok {
+	if f, ok := c.framer.(framing.Timed); ok {
 		f.Arrive(time.Now())
 	}
 	if !c.busy() && n.mustQueue(c) {
@@ -228,18 +233,18 @@ func (c *conn) Write(b []byte) (int, error) {
 
 // loginTimedOut reports whether a server has given up on a client that is about to log in.
 // Its limit runs in real time. After the greeting it sends nothing else unasked.
-func (c *conn) loginTimedOut() bool {
+func (c *Conn) loginTimedOut() bool {
 	return !c.server.Managed && c.protocol.LoginTimeout != "" && c.request == nil && !c.busy() && c.spokeUnasked()
 }
 
 // spokeUnasked reports whether the server has sent something on an idle connection, or closed it.
-func (c *conn) spokeUnasked() bool {
+func (c *Conn) spokeUnasked() bool {
 	_, _, err := unix.Recvfrom(c.fd, make([]byte, 1), unix.MSG_PEEK|unix.MSG_DONTWAIT)
 	return len(c.early) > 0 || !errors.Is(err, unix.EAGAIN)
 }
 
 // submit sends the latest request, and waits until it is answered or blocked.
-func (c *conn) submit() {
+func (c *Conn) submit() {
 	if c.framer.Status().Replaceable && c.spokeUnasked() {
 		c.reconnect()
 	}
@@ -254,8 +259,8 @@ func (c *conn) submit() {
 
 // takeUnasked reads what a streaming server has sent since the latest reply, so that it does not pass for the next
 // reply.
-func (c *conn) takeUnasked() {
-	f, ok := c.framer.(wire.Streamer)
+func (c *Conn) takeUnasked() {
+	f, ok := c.framer.(framing.Streamer)
 	if !ok || !f.IsStreaming() {
 		return
 	}
@@ -268,14 +273,14 @@ func (c *conn) takeUnasked() {
 
 // reconnect replaces a connection that a server has closed because it was idle in real
 // time. The client could not notice that, and would lose its request.
-func (c *conn) reconnect() {
+func (c *Conn) reconnect() {
 	if fd, err := c.network.connect(c.server); err == nil {
 		_ = unix.Close(c.fd)
 		c.fd, c.early, c.hungUp = fd, nil, false
 	}
 }
 
-func (c *conn) Read(b []byte) (int, error) {
+func (c *Conn) Read(b []byte) (int, error) {
 	for {
 		c.network.mu.Lock()
 		size, over := copy(b, c.inbox), c.over || c.closed
@@ -291,7 +296,7 @@ func (c *conn) Read(b []byte) (int, error) {
 	}
 }
 
-func (c *conn) Close() error {
+func (c *Conn) Close() error {
 	c.network.mu.Lock()
 	defer c.network.mu.Unlock()
 	if c.closed {
@@ -305,7 +310,7 @@ func (c *conn) Close() error {
 	}
 	// Nothing else happens at the instant of a delivery, so the client has reacted to that.
 	if c.framer.Status().Withheld && time.Now().Equal(c.deliveredAt) {
-		c.network.refusals = append(c.network.refusals, refusal{c.server, time.Now()})
+		c.network.refusals = append(c.network.refusals, refusal{c.server, time.Now(), c.protocol.CanGrantTLS})
 	}
 	c.takeUnasked()
 	if c.server.Managed {
@@ -315,3 +320,13 @@ func (c *conn) Close() error {
 	c.network.settle()
 	return nil
 }
+
+// Unread returns the complete replies that the client has not read, including those that have yet to arrive.
+func (c *Conn) Unread() []byte {
+	c.network.mu.Lock()
+	defer c.network.mu.Unlock()
+	return slices.Concat(c.inbox, c.inTransit)
+}
+
+// Descriptor returns the socket to the server, which may only be polled.
+func (c *Conn) Descriptor() int { return c.fd }

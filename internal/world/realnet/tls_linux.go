@@ -1,17 +1,18 @@
-package backend
+package realnet
 
 import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // refusal is a client that has hung up because it was denied TLS. Either it requires TLS, or it
 // only prefers TLS and dials again at once, as pgx does.
 type refusal struct {
-	server Server
-	at     time.Time
+	server   framing.Server
+	at       time.Time
+	canGrant bool
 }
 
 // redialWindow covers the delays that order the dials of one instant. It is less than a round trip.
@@ -22,7 +23,7 @@ const redialWindow = 100 * time.Microsecond
 //
 // The new connection may be another client's. So a managed server forgets nothing: its environment turns TLS off, and
 // only a client with settings of its own asks for it.
-func (n *Network) noteRedial(s Server) {
+func (n *Network) noteRedial(s framing.Server) {
 	if s.Managed {
 		return
 	}
@@ -35,10 +36,10 @@ func (n *Network) noteRedial(s Server) {
 // reportRefusals fails a run in which a client has required TLS.
 func (n *Network) reportRefusals() {
 	for _, r := range n.refusals {
-		if wire.CanGrantTLS(r.server.Protocol, r.server.Managed) {
-			n.cannotFollow(r.server, wire.ErrDeclinedTLS)
+		if r.canGrant {
+			n.cannotFollow(r.server, framing.ErrDeclinedTLS)
 		} else {
-			n.cannotFollow(r.server, wire.ErrTLS)
+			n.cannotFollow(r.server, framing.ErrTLS)
 		}
 	}
 	n.refusals = nil

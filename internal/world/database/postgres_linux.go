@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"database/sql"
+	_ "embed"
 	"errors"
 	"fmt"
 	"net/url"
@@ -13,14 +14,20 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 const (
 	postgresDriver = "pgx"
 	// superuser also names the database that programs use.
-	superuser = wire.ManagedPostgresName
+	superuser = framing.ManagedPostgresName
 )
+
+// reportRowsSQL makes PostgreSQL report the rows that each statement changes, in its present and its future tables.
+// A superuser runs it once, as one query. The application tester takes those notices out of the replies.
+//
+//go:embed report_rows.sql
+var reportRowsSQL string
 
 func postgresProduct() product {
 	return product{
@@ -90,7 +97,7 @@ func (p *postgres) isReady() (bool, error) {
 }
 
 // prepare lets any user log in. A role that does not exist becomes a superuser, and any other keeps its privileges.
-func (p *postgres) prepare(ctx context.Context, connection wire.Status, _ []byte) error {
+func (p *postgres) prepare(ctx context.Context, connection framing.Status, _ []byte) error {
 	name := connection.User
 	if isLogin := name != "" && connection.Session == 0; !isLogin || p.roles[name] {
 		return nil
@@ -106,7 +113,7 @@ func (p *postgres) prepare(ctx context.Context, connection wire.Status, _ []byte
 }
 
 func (p *postgres) finish(ctx context.Context) (remarks []string, err error) {
-	if err := p.exec(ctx, wire.ReportRowsSQL); err != nil {
+	if err := p.exec(ctx, reportRowsSQL); err != nil {
 		return nil, fmt.Errorf("make PostgreSQL report changed rows: %w", err)
 	}
 	skipped, err := p.adoptSettings(ctx)

@@ -14,13 +14,13 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 const (
 	mysqlDriver = "mysql"
 	// mysqlAccount is the user of every connection, and the database that exists from the start.
-	mysqlAccount = wire.ManagedMySQLName
+	mysqlAccount = framing.ManagedMySQLName
 )
 
 func mysqlProduct() product {

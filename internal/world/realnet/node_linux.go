@@ -1,4 +1,4 @@
-package backend
+package realnet
 
 import (
 	"cmp"
@@ -7,8 +7,8 @@ import (
 	"net"
 	"time"
 
-	"github.com/holdfast-io/holdfast/internal/app/database"
-	"github.com/holdfast-io/holdfast/internal/app/wire"
+	"github.com/holdfast-io/holdfast/internal/world/database"
+	"github.com/holdfast-io/holdfast/internal/world/framing"
 )
 
 // Node is a managed PostgreSQL server for one run of a world that has its own links, and that injects faults into the
@@ -20,7 +20,7 @@ type Receiver func(reply []byte, isEnd bool)
 
 // NewNode returns a node that has not started. Canceling ctx ends every wait for the server.
 func NewNode(ctx context.Context, server *database.Server) Node {
-	n := NewNetwork(ctx, []Server{{Protocol: wire.Postgres, Address: server.Title(), Managed: true}}, nil)
+	n := NewNetwork(ctx, new(Clock), nil)
 	n.Manage(server)
 	return Node{n}
 }
@@ -52,7 +52,13 @@ func (d Node) Start() error {
 
 // Connect returns a new connection. A write takes no virtual time, and returns when every session has done all it can.
 func (d Node) Connect(receive Receiver) (io.WriteCloser, error) {
-	return d.network.open(d.network.servers[0], receive)
+	s := framing.Server{Protocol: string(database.Postgres), Address: "PostgreSQL", Managed: true}
+	protocol := func() Protocol { return Protocol{Framer: &framing.Postgres{Server: s}, CanGrantTLS: true} }
+	c, err := d.network.Open(s, protocol, receive)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
 }
 
 // Err returns why the run cannot go on, or nil.

@@ -11,8 +11,7 @@ import (
 )
 
 // shared is the memory that the server's library also maps. internal/world/virtual/library/database/shared.h
-// describes the
-// fields.
+// describes the fields.
 type shared struct {
 	now, skew       atomic.Int64
 	seed            uint64
