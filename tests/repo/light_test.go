@@ -27,6 +27,23 @@ func TestDependencyBudget(t *testing.T) {
 	light(t, "./cli", 240, 23, containerModules)
 }
 
+// A team that tests its own lock on real servers has no use for the locks of others.
+func TestRealServersLinkNoMutantAndNoThirdPartyLock(t *testing.T) {
+	enterRoot(t)
+	out, err := exec.Command("go", "list", "-deps", "./cli/servers").Output()
+	packages := strings.Fields(string(out))
+	if err != nil || !slices.Contains(packages, module+"/internal/lock/harness") {
+		t.Fatalf("go list has not found package harness: %v", err)
+	}
+	unwanted := []string{
+		module + "/impl/mutants", module + "/impl/thirdparty", module + "/internal/lock/catalogue",
+		"github.com/go-redsync/", "github.com/bsm/redislock", "github.com/redis/rueidis",
+	}
+	if found := withPrefixes(packages, unwanted); len(found) > 0 {
+		t.Errorf("cli/servers links %s", strings.Join(found, ", "))
+	}
+}
+
 func light(t *testing.T, pkg string, mostPackages, mostModules int, forbidden []string) {
 	t.Helper()
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}} {{.Module.Path}}{{end}}", pkg).Output()

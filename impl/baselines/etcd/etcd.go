@@ -133,6 +133,12 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
+// Drift is the fraction of the TTL that may have passed when a lock is acquired, because the session is renewed in the
+// background. The client renews every third of the TTL and checks every 500 ms whether that is due; a put does not
+// renew. That adds up to 0.83 of the minimum TTL of one second.
+// Source: nextKeepAlive and retryConnWait in lease.go of etcd's client.
+const Drift = 0.85
+
 // Granted requests a lease and returns the duration that the servers granted.
 func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {
 	made, err := New(env)

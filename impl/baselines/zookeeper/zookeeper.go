@@ -98,6 +98,10 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
+// Drift is the fraction of the TTL that may have passed when a lock is acquired. The request that takes the lock renews
+// the session, but the leader hears of it up to half a tick later.
+const Drift = 1.0 / 6
+
 // Granted opens a session and returns the timeout that the servers granted.
 func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {
 	made, err := New(env)

@@ -1,4 +1,5 @@
-package assembly
+// Package randomplans generates scenarios with random faults, for the tests of locks, the simulator and the checks.
+package randomplans
 
 import (
 	"fmt"
@@ -17,12 +18,12 @@ const (
 	mostClients = 4
 )
 
-// RandomScenario generates a scenario with one to four faults that a correct lock must survive on
+// Scenario generates a scenario with one to four faults that a correct lock must survive on
 // a guarded resource. It is deterministic for a seed and topology. A violation by such a lock is
 // a bug in the lock, the simulator or the checks.
 //
 // It omits the faults that no lease-based lock survives: clock jumps, data loss and failovers.
-func RandomScenario(seed uint64, topology cluster.Topology) *scenarios.Scenario {
+func Scenario(seed uint64, topology cluster.Topology) *scenarios.Scenario {
 	d := &generator{rng: rand.New(rand.NewPCG(seed, 0x9e3779b97f4a7c15)), topology: topology}
 	s := d.baseScenario(fmt.Sprintf("random-%d", seed), "One to four random faults that a correct lock survives on a guarded resource.",
 		d.clientCount(), scenarios.Guarded)

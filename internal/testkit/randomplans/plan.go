@@ -1,4 +1,4 @@
-package assembly
+package randomplans
 
 import (
 	"fmt"
@@ -9,14 +9,14 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// maxPlanFaults is the most faults that [RandomPlan] draws.
+// maxPlanFaults is the most faults that [Plan] draws.
 const maxPlanFaults = 3
 
-// RandomPlan generates a scenario with one to three faults of any kind. It is deterministic for a
-// seed and topology. Unlike [RandomScenario], it includes what no lease-based lock survives: clock
+// Plan generates a scenario with one to three faults of any kind. It is deterministic for a
+// seed and topology. Unlike [Scenario], it includes what no lease-based lock survives: clock
 // jumps, data loss, failovers, and a plain resource that accepts late writes. A correct lock may
 // fail it, but every finding must be explained by one of the faults.
-func RandomPlan(seed uint64, topology cluster.Topology) *scenarios.Scenario {
+func Plan(seed uint64, topology cluster.Topology) *scenarios.Scenario {
 	d := &generator{rng: rand.New(rand.NewPCG(seed, 0xd1342543de82ef95)), topology: topology}
 	s := d.baseScenario(fmt.Sprintf("plan-%d", seed), "One to three random faults of any kind.",
 		d.clientCount(), pick(d, scenarios.Plain, scenarios.Guarded))

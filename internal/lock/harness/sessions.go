@@ -1,0 +1,14 @@
+//go:build !small
+
+package harness
+
+import (
+	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/impl/baselines/etcd"
+	"github.com/holdfast-io/holdfast/impl/baselines/zookeeper"
+)
+
+var sessionLimits = map[cluster.Topology]sessionLimit{
+	cluster.Etcd:      {etcd.Granted, etcd.Drift},
+	cluster.ZooKeeper: {zookeeper.Granted, zookeeper.Drift},
+}
