@@ -43,7 +43,7 @@ func UsedOutside(stderr string) error {
 // OwnLine is like [Line], but skips the Redis client libraries. It returns "" if there is no such position.
 func OwnLine(stack string) string {
 	for _, f := range framesOf(stack) {
-		if f.file != "" && f.isLocks() && !f.in(LibraryDir) {
+		if f.file != "" && f.isLocks() && !f.in(libraryDir) {
 			return path.Base(f.file)
 		}
 	}

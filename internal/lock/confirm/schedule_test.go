@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/redlock"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
+	"github.com/holdfast-io/holdfast/internal/engine/blame"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/internal/store"
 )
@@ -176,7 +177,7 @@ func TestLockFrames(t *testing.T) {
 	const goRedis = "github.com/redis/go-redis/v9"
 	at := func(pkg, name string) call { return call{pkg, frame{File: "f.go", Line: 1, Func: name}} }
 	client := []call{at("bufio", "Flush"), at(goRedis+"/internal/pool", "WithWriter"), at(goRedis, "process"), at(goRedis, "(*hooksMixin).processHook"), at(goRedis, "SetNX")}
-	adapter := []call{at("shop/locks", "Acquire"), at(holdfast, "guarded")}
+	adapter := []call{at("shop/locks", "Acquire"), at(blame.Repository, "guarded")}
 	for name, c := range map[string]struct {
 		calls []call
 		want  []string

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/internal/engine/blame"
 	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 )
 
@@ -35,12 +36,9 @@ func (t callStack) strings() []string {
 	return all
 }
 
-const (
-	holdfast = "github.com/holdfast-io/holdfast"
-	// hooks prefixes the go-redis functions that call a user's hooks. A hook sees every outgoing
-	// command, so its frames do not identify the sender.
-	hooks = "(*hooksMixin)."
-)
+// hooks prefixes the go-redis functions that call a user's hooks. A hook sees every outgoing
+// command, so its frames do not identify the sender.
+const hooks = "(*hooksMixin)."
 
 // call is a frame of a stack with its package.
 type call struct {
@@ -53,7 +51,7 @@ func resolve(frames []runtime.Frame) []call {
 	var calls []call
 	for _, f := range frames {
 		pkg, name := goroutines.Split(f.Function)
-		if strings.HasPrefix(pkg, holdfast+"/internal/lock/harness/") {
+		if blame.IsLockCaller(pkg) {
 			break
 		}
 		calls = append(calls, call{pkg, frame{File: path.Base(f.File), Line: f.Line, Func: name}})
@@ -90,7 +88,7 @@ func (p program) lockFrames(calls []call, own string) callStack {
 			c.File = p.packageDir(c.pkg) + c.File
 			all = append(all, c.frame)
 		case !strings.Contains(repository, "."): // the standard library
-		case repository == holdfast && !strings.HasPrefix(c.pkg, holdfast+"/impl/"):
+		case repository == blame.Repository && !blame.IsBuiltinLock(c.pkg):
 		case client == "":
 			if !strings.Contains(c.pkg+"/", "/internal/") {
 				client = c.pkg
