@@ -14,7 +14,6 @@ require (
 	github.com/dop251/goja v0.0.0-20261203221755-2444fb574d84
 	github.com/holdfast-io/holdfast v0.0.0
 	github.com/rhysd/actionlint v1.7.12
-	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
 	golang.org/x/mod v0.44.0
 	golang.org/x/net v0.65.0
 	golang.org/x/tools v0.54.0

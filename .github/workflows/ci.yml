@@ -19,8 +19,6 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # "make api" compares with the last release
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod

@@ -40,7 +40,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0
+          fetch-depth: 0 # tests/speed builds an earlier commit
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod

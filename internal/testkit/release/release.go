@@ -10,9 +10,6 @@ import (
 	"slices"
 )
 
-// Latest is the latest commit that users had before the first tag.
-const Latest = "518167496949943d742886842b8651a5814c558d"
-
 // Extract copies a revision of the repository in dir into a directory, without its symbolic links.
 func Extract(dir, revision, into string) error {
 	var stderr bytes.Buffer
