@@ -4,8 +4,7 @@ set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
-# The README's reader has the small build, whose picture has no third-party locks.
-go build -C "$root" -tags small -o "$dir/holdfast" ./cmd/holdfast
+go build -C "$root" -o "$dir/holdfast" ./cmd/holdfast
 
 cat > "$dir/bounds.yaml" <<'YAML'
 ttl: 10s
