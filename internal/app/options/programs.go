@@ -28,7 +28,8 @@ type Program struct {
 
 var (
 	schedulerName = regexp.MustCompile(`(?i)(^|[-_])(beat|celerybeat|clock|cron|crond|scheduler)($|[-_\d])`)
-	// schedulerCommand matches the programs of which a deployment must have only one.
+	// schedulerCommand matches the programs of which a deployment must have only one, such as Celery beat,
+	// rq-scheduler, Laravel's scheduler and cron. They get one replica.
 	schedulerCommand = regexp.MustCompile(`\bcelery\b.*\s(beat|--beat|-B)\b|\bschedule:work\b|` +
 		`(^|[\s/])(rqscheduler|rq-scheduler|clockwork|supercronic|crond?|runapscheduler|scheduler|clock)(\.\w+)?(\s|$)`)
 )

@@ -1,5 +1,5 @@
 // Package hosted runs a Go lock in a copy of this program, for a lock whose client cannot run in a
-// synctest bubble. gRPC depends on the order of maps, of select and of goroutines, which only the
+// synctest bubble, such as etcd's. gRPC depends on the order of maps, of select and of goroutines, which only the
 // virtual time of a whole process makes reproducible.
 //
 // The child speaks the adapter protocol, with three additions that keep the lock's contract:

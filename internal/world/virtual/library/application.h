@@ -198,7 +198,7 @@ void renew_memory(void);
 // note_semaphore is note_created for a named semaphore.
 void note_semaphore(const char *name);
 
-// is_compiler_cache reports whether a path is where Python or tsx keeps compiled code.
+// is_compiler_cache reports whether a path is where Python or tsx keeps compiled code, which is not data.
 int is_compiler_cache(const char *path);
 
 // renew_scratch gives a copy the empty directory that owned_file has excused.

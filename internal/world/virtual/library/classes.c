@@ -56,7 +56,8 @@ static object get(interface env, object target, const char *name, const char *si
 	return method ? TRY(env, CALL, target, method) : NULL;
 }
 
-// is_plain reports whether a loader is known to do nothing but read class files.
+// is_plain reports whether a loader is known to do nothing but read class files. Spring Boot's loader is one, so
+// the classes of such an application can be loaded before a copy.
 static int is_plain(interface env, object loader) {
 	static const char *const plain[] = {
 		"jdk.internal.loader.ClassLoaders$AppClassLoader", "sun.misc.Launcher$AppClassLoader",

@@ -179,7 +179,8 @@ static int is_old_go(void) {
 	return !strncmp(version, prefix, strlen(prefix)) && parse_number(version + strlen(prefix), 10) < 22;
 }
 
-// An old Go seeds select and maps from the processor's counter. This makes runtime.cputicks return 1.
+// Go before 1.22, as in Debian's etcd, seeds select and maps from the processor's counter.
+// This makes runtime.cputicks return 1.
 static void stop_ticks(void) {
 	static const char ending[] = "\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3"; // shl, add, mov, ret
 	static const char constant[] = {0x48, 0xc7, 0xc0, 1, 0, 0, 0};                       // mov $1, %rax

@@ -34,7 +34,7 @@ void note_semaphore(const char *name) {
 	char path[PATH_MAX];
 	snprintf(path, sizeof path, "/dev/shm/sem.%s", name + strspn(name, "/"));
 	note_created(path);
-	// Python has a helper process remove these after a crash, but the simulator kills the helper too.
+	// Python's multiprocessing has a helper process remove these after a crash, but the simulator kills the helper too.
 	if (has_prefix(name, "/mp-")) ask_text(TEMPORARY_FILE, 0, path);
 }
 
