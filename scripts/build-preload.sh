@@ -10,7 +10,7 @@ mkdir -p "$1"
 into=$(cd "$1" && pwd)
 shift
 scripts=$(cd "$(dirname "$0")" && pwd)
-cd "$scripts/../adapter/virtual/library"
+cd "$scripts/../internal/world/virtual/library"
 
 for arch; do
 	case $arch in

@@ -1,5 +1,5 @@
 // Package foreign reads lock histories written by other tools (Jepsen's EDN, JSON and binary
-// files, and porcupine operations as JSON) and converts them to calls for package sweep.
+// files, and porcupine operations as JSON) and converts them to calls for package linearize.
 //
 // Input that is not a lock history is rejected with the line and the reason, because
 // skipping an entry could hide a violation.

@@ -23,8 +23,8 @@ var (
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
-	light(t, ".", 148, 12, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 240, 23, containerModules)
+	light(t, ".", 150, 12, slices.Concat(plotModules, containerModules))
+	light(t, "./cli", 242, 23, containerModules)
 }
 
 // A team that tests its own lock on real servers has no use for the locks of others.

@@ -5,7 +5,7 @@ import "time"
 const (
 	// MaxRows bounds the rows of an event.
 	MaxRows = 50
-	// MaxRowsOfTable is how many rows of one table a transaction of PostgreSQL reports; see package wire.
+	// MaxRowsOfTable is how many rows of one table a transaction of PostgreSQL reports; see package database.
 	MaxRowsOfTable = 200
 	// MaxColumns bounds the columns of a row. Columns that have changed are kept first.
 	MaxColumns = 32

@@ -1,6 +1,6 @@
-// Package wire has all that holdfast knows about the protocols that applications speak. Each is one [Protocol] in
-// the table of protocol.go. Its [Decoder] finds what a request says, whether it changes data, and what the reply
-// was. For a real server, its [framing.Framer] finds where a reply ends, and its [Login] lets a copied program log in again.
+// Package wire has the protocols that applications speak. Each is one [Protocol] in the table of protocol.go. Its
+// [Decoder] finds what a request says, whether it changes data, and what the reply was. For a real server, its
+// [framing.Framer] finds where a reply ends, and its [Login] lets a copied program log in again.
 //
 // Every request and reply has two descriptions. Its Text has the data as it was sent, and is for
 // comparisons only. Its Shown is for reports.
@@ -8,7 +8,7 @@
 // # Adding a protocol
 //
 // First write its decoder and its framer in a new file. Both get bytes in arbitrary pieces. The decoder passes all data
-// through a [Phrase], so that reports can hide its secrets. The framer reports in its [framing.Status] whether the server still
+// through a [Phrase], so that reports can hide its secrets. The framer reports in its status whether the server still
 // owes a reply, because virtual time does not advance until it owes none.
 //
 // Then add its entry to the table in protocol.go:

@@ -8,7 +8,8 @@ import (
 )
 
 func TestEveryOwnPathExists(t *testing.T) {
-	paths := slices.Concat([]string{workloadPackage, simulatorPackage}, lockCode, worldCode, transportCode, workerCallers)
+	lockCallers := []string{workloadPackage, simulatorPackage}
+	paths := slices.Concat(lockCallers, lockCode, worldCode, transportCode, workerCallers)
 	own := slices.DeleteFunc(paths, func(p string) bool { return !within(p, Repository) })
 	if len(own) == 0 {
 		t.Fatal("no path is in this module")

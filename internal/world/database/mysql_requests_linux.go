@@ -126,7 +126,8 @@ func (m *mysql) noteTimeouts(text []byte) {
 // Seed implements [framing.Host].
 func (m *mysql) Seed() uint64 { return m.seed }
 
-// Database implements [framing.Host]. Once there are tables, an unknown name leads to the database that has most of them.
+// Database implements [framing.Host]. Once there are tables, an unknown name leads to the database that has most
+// of them.
 // Before that, the first name that a client asks for is created, because tools such as Flyway look it up.
 func (m *mysql) Database(name string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)

@@ -1,5 +1,5 @@
 -- Makes a database of PostgreSQL 14 or later report each changed row as a notice, on the connection and during the
--- statement that changes it. postgres_rows.go reads the notices. Their level is INFO, which no setting suppresses.
+-- statement that changes it. internal/app/wire reads the notices. Their level is INFO, which no setting suppresses.
 -- Their text is JSON in Base64, because the client's encoding may lack a character. Any other text means unknown rows.
 --
 -- Programs must not notice any of this. So the functions are in pg_catalog, which nobody drops or compares with a
