@@ -2,7 +2,9 @@
 // language. One adapter of each language is also the starter that holdfast new-adapter
 // generates; the directory start has the templates of its tests.
 //
-// Package adapter runs them.
+// Package internal/lock/adapter runs them.
+//
+// It may import reports, and all that reports may import.
 package adapters
 
 import (
