@@ -60,7 +60,9 @@ func IsWorkerCaller(function string) bool {
 }
 
 // IsLockCaller reports whether a package is among those that call a lock.
-func IsLockCaller(pkg string) bool { return within(pkg, workloadPackage) || within(pkg, simulatorPackage) }
+func IsLockCaller(pkg string) bool {
+	return within(pkg, workloadPackage) || within(pkg, simulatorPackage)
+}
 
 // IsBuiltinLock reports whether a package is below the directory of the built-in locks.
 func IsBuiltinLock(pkg string) bool { return strings.HasPrefix(pkg, lockDir+"/") }
