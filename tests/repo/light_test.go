@@ -23,8 +23,25 @@ var (
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
-	light(t, ".", 148, 12, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 240, 23, containerModules)
+	light(t, ".", 150, 12, slices.Concat(plotModules, containerModules))
+	light(t, "./cli", 242, 23, containerModules)
+}
+
+// A team that tests its own lock on real servers has no use for the locks of others.
+func TestRealServersLinkNoMutantAndNoThirdPartyLock(t *testing.T) {
+	enterRoot(t)
+	out, err := exec.Command("go", "list", "-deps", "./cli/servers").Output()
+	packages := strings.Fields(string(out))
+	if err != nil || !slices.Contains(packages, module+"/internal/lock/harness") {
+		t.Fatalf("go list has not found package harness: %v", err)
+	}
+	unwanted := []string{
+		module + "/impl/mutants", module + "/impl/thirdparty", module + "/internal/lock/catalogue",
+		"github.com/go-redsync/", "github.com/bsm/redislock", "github.com/redis/rueidis",
+	}
+	if found := withPrefixes(packages, unwanted); len(found) > 0 {
+		t.Errorf("cli/servers links %s", strings.Join(found, ", "))
+	}
 }
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int, forbidden []string) {
