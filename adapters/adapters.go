@@ -112,7 +112,7 @@ func (l Language) Begin(name string) Start {
 		{Path: n.fill(l.programPath), About: "calls a popular lock library: replace it with your lock", Text: program},
 		{Path: name + ".yaml", About: "how to start the adapter, and what the lock guarantees", Text: file},
 		{Path: n.fill(l.test), About: "the test", Text: n.fill(embedded("start", "test"+path.Ext(l.program)+".tmpl"))},
-		{Path: name + ".baseline.json", About: "the findings that the test accepts: none yet", Text: `{"schema": "holdfast/baseline/v1", "findings": []}` + "\n"},
+		{Path: name + ".baseline.json", About: "the findings that the test accepts: none yet", Text: `{"schema": "holdfast/baseline/v2", "findings": []}` + "\n"},
 	}}
 	if l.Name == "java" {
 		s.Files = append(s.Files, File{"pom.xml", "must list io.github.holdfast-io:holdfast, org.junit.jupiter:junit-jupiter, and org.redisson:redisson while the adapter uses it", n.fill(embedded("start", "pom.xml.tmpl")), true})

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +50,12 @@ func CheckAcceptedDefect(f Finding) error {
 	for _, trigger := range d.Triggers.Items() {
 		if !slices.Contains(allTriggers, trigger) {
 			return fmt.Errorf("its defect has the trigger %q: use some of %q", trigger, allTriggers)
+		}
+	}
+	calls := slices.Sorted(maps.Values(lockCalls))
+	for _, call := range d.Calls.Items() {
+		if !slices.Contains(calls, call) {
+			return fmt.Errorf("its defect has the call %q: use some of %q", call, calls)
 		}
 	}
 	return nil

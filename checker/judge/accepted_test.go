@@ -54,10 +54,10 @@ func TestABaselineAcceptsADefect(t *testing.T) {
 	}
 }
 
-func TestAnEntryWithAScenarioKeepsItsMeaning(t *testing.T) {
+func TestAnEntryWithAScenarioAcceptsOnlyThatScenario(t *testing.T) {
 	old := []Finding{entry("holder-dies", "liveness", "no-grant", "")}
 	for scenario, want := range map[string]int{
-		"holder-dies": ExitExpected, "node-stall": ExitViolation, SearchPrefix + "new" + DirectedSuffix: ExitExpected,
+		"holder-dies": ExitExpected, "node-stall": ExitViolation, SearchPrefix + "new" + DirectedSuffix: ExitViolation,
 	} {
 		if got := strictGate(old, triggered(scenario, "liveness no-grant", triggerCrash)).ExitCode; got != want {
 			t.Errorf("%s: exit code %d, want %d", scenario, got, want)

@@ -196,12 +196,6 @@ func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string)
 		return New, ""
 	case isKnown:
 		return Known, ""
-	case r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool {
-		// Baselines of earlier releases name only the first cause in a chain.
-		related := o.Check == f.Check || checks.LeadsTo(checks.Name(o.Check, o.Kind), checks.Name(f.Check, f.Kind))
-		return related && o.Severity.AtLeast(f.Severity) && Accepts(r.accepted(), o.Finding)
-	}):
-		return Known, ""
 	}
 	return New, spread
 }

@@ -20,13 +20,21 @@ type Finding struct {
 	// Kind is the kind of violation, "pass" if an expected violation did not occur, or
 	// "unknown" if the check was inconclusive.
 	Kind string `json:"kind"`
-	// Cause is the cause of an application's finding. An entry of a baseline without a cause accepts every cause
-	// of its kind.
+	// Cause is the cause of an application's finding. It identifies the finding in place of the kind, which depends
+	// on the run that shows the cause.
 	Cause string `json:"cause,omitempty"`
 	// Defect is set in an entry of a baseline that accepts a defect of a lock in [AnyScenario].
 	Defect AcceptedDefect `json:"defect,omitzero"`
 	// Note explains why the finding is accepted. It is not part of the identity.
 	Note string `json:"note,omitempty"`
+	// Schema and Migration are set by the reader for an entry that is older than [BaselineSchema].
+	Schema    string    `json:"schema,omitempty"`
+	Migration Migration `json:"-"`
+}
+
+// A Migration says which further findings of its lock an older entry accepts. It must be comparable.
+type Migration interface {
+	Accepts(Finding) bool
 }
 
 // SearchPrefix begins the scenario name of a finding of the fault search, followed by the
@@ -58,13 +66,12 @@ func Has(list []Finding, f Finding) bool {
 
 // accepts reports whether an entry of a baseline stands for a finding.
 func (f Finding) accepts(found Finding) bool {
-	if f.Cause == "" || slices.Contains(formerCauses[found.Cause], f.Cause) {
-		f.Cause = found.Cause
+	if f.Lock != found.Lock || f.Defect != found.Defect {
+		return false
 	}
-	if strings.HasSuffix(found.Scenario, DirectedSuffix) { // the baseline may be older than the plan
-		f.Scenario = found.Scenario
-	}
-	return f.id() == found.id()
+	isSameBug := f.Cause == found.Cause && (f.Cause != "" || f.Kind == found.Kind)
+	isSame := f.Scenario == found.Scenario && f.Check == found.Check && isSameBug
+	return isSame || f.Migration != nil && f.Migration.Accepts(found)
 }
 
 // Accepts reports whether any entry of a baseline stands for a finding.

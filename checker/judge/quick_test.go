@@ -5,10 +5,15 @@ import (
 	"testing"
 )
 
+// anyCause is the migration of an entry that accepts every cause.
+type anyCause struct{}
+
+func (anyCause) Accepts(Finding) bool { return true }
+
 func TestAQuickSearchKeepsTheEntriesOfABaseline(t *testing.T) {
 	broad := Finding{Lock: "shop", Scenario: SearchPrefix + "crash", Check: "invariant", Kind: "race"}
 	narrow := broad
-	narrow.Cause = "stale-read"
+	narrow.Cause, broad.Migration = "stale-read", anyCause{}
 	for isQuick, want := range map[bool]Finding{false: narrow, true: broad} {
 		coverage := &Coverage{Quick: isQuick, Complete: !isQuick}
 		r := Report{

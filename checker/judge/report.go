@@ -42,8 +42,13 @@ func (s Shards) Missing() []int {
 	return out
 }
 
+// BaselineSchema names the format of a baseline.
+const BaselineSchema = "holdfast/baseline/v2"
+
 // Baseline holds the accepted findings.
 type Baseline struct {
+	// Schema is set when a report is written.
+	Schema   string    `json:"schema"`
 	File     string    `json:"file"`
 	Findings []Finding `json:"findings"`
 }
@@ -246,22 +251,27 @@ func (r *Report) Acceptable() []Finding {
 	return out
 }
 
-// Narrowed returns the entries that replace an entry of the baseline: one for each cause that it has accepted.
+// Narrowed returns the entries that replace an entry of the baseline. A migrated entry is replaced by one for each
+// finding that it has accepted, unless runs that were not made may show further ones.
 func (r *Report) Narrowed(entry Finding) (entries []Finding) {
 	for _, f := range r.Findings {
-		if entry.accepts(f.Finding) && entry.Scenario == f.Scenario {
+		if entry.accepts(f.Finding) {
 			f.Note = entry.Note
 			entries = append(entries, f.Finding)
 		}
 	}
-	// The runs that were not made may show further causes.
 	unfinished := len(r.Shards.Missing()) + r.Counts[CaseSkipped] + r.Counts[CaseUnknown] + r.Counts[CaseError]
-	isPartial := slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Coverage != nil && c.Coverage.Quick })
-	if len(entries) == 0 || unfinished > 0 || isPartial {
+	isPartial := unfinished > 0 || slices.ContainsFunc(r.Cases, func(c Case) bool {
+		return c.isPartialSearch() || c.Coverage != nil && !c.Coverage.isExhaustive()
+	})
+	if entry.Migration == nil || len(entries) == 0 || isPartial {
 		return []Finding{entry}
 	}
 	return entries
 }
+
+// isPartialSearch reports whether the case is a search of a lock that may have missed a finding.
+func (c *Case) isPartialSearch() bool { return c.Calls != nil && c.Classes == 0 || c.Varies }
 
 // compareBaseline finds the baseline entries that no run showed. An entry has vanished only
 // if every run that could show it was conclusive, in every shard.
@@ -302,8 +312,7 @@ func (r *Report) conclusive(f Finding) bool {
 		hasGap := slices.ContainsFunc(r.Gaps(c), func(g Gap) bool {
 			return !isDefect || g.State != Tolerated || c.Run == nil
 		})
-		isPartialSearch := c.Calls != nil && c.Classes == 0 || c.Varies
-		if c.Status != CaseFailed && hasGap || isPartialSearch || c.Coverage != nil && !c.Coverage.rulesOut(f) {
+		if c.Status != CaseFailed && hasGap || c.isPartialSearch() || c.Coverage != nil && !c.Coverage.rulesOut(f) {
 			return false
 		}
 	}

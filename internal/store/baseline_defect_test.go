@@ -17,6 +17,9 @@ func TestADefectInABaselineMustBeComplete(t *testing.T) {
 
 		`"scenario": "*", ` + strings.Replace(defect, "]", `], "min_fault_ttls": -1`, 1): false,
 
+		`"scenario": "*", ` + strings.Replace(defect, "]", `], "calls": ["release"]`, 1): true,
+		`"scenario": "*", ` + strings.Replace(defect, "]", `], "calls": ["relase"]`, 1):  false,
+
 		`"scenario": "*", ` + strings.Replace(defect, "crash", "carsh", 1):  false,
 		`"scenario": "*", ` + strings.Replace(defect, "bug", "critical", 1): false,
 	} {

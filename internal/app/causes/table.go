@@ -93,7 +93,7 @@ var table = []Cause{
 		rules: []rule{when(broken, worksAfterDrop)},
 	},
 	{
-		ID: "deadlock", Severity: checks.Bug, FormerKinds: []ID{WorkOutlastsLease, Race}, IsSymptom: true,
+		ID: "deadlock", Severity: checks.Bug, IsSymptom: true,
 		Title: "workers wait for each other's locks",
 		Fix:   "Take the locks in one order, or release the first if another worker has the second.",
 		rules: []rule{
@@ -114,7 +114,7 @@ var table = []Cause{
 		},
 	},
 	{
-		ID: "foreign-extension", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired}, IsSymptom: true,
+		ID: "foreign-extension", Severity: checks.Bug, IsSymptom: true,
 		Title: "a worker extends another worker's lock",
 		Fix:   "Extend only a lock that is still your own, by comparing a unique token and extending in one script.",
 		rules: []rule{
@@ -135,7 +135,7 @@ var table = []Cause{
 		rules: []rule{when(broken, stored(lossIgnored))},
 	},
 	{
-		ID: RenewalStops, Severity: checks.Bug, FormerKinds: []ID{MarkerExpired, DelayedHolder}, IsSymptom: true,
+		ID: RenewalStops, Severity: checks.Bug, IsSymptom: true,
 		Title: renewalTitle,
 		Fix: "Keep renewing after an error and during shutdown, or stop the work when renewal ends. " +
 			"If your library cannot, make the TTL longer than the work.",
@@ -145,7 +145,7 @@ var table = []Cause{
 		},
 	},
 	{
-		ID: "lease-revived", Severity: checks.Bug, FormerKinds: []ID{PausedHolder, MarkerExpired},
+		ID: "lease-revived", Severity: checks.Bug,
 		Title: "a renewal takes the lock again after another worker has had it",
 		Fix:   "Let the renewal fail if the key is gone, and stop the work.",
 		rules: []rule{despiteLimit(stored(leaseRevived))},
@@ -157,7 +157,7 @@ var table = []Cause{
 		rules: []rule{when(broken, lapse(facts.MarkerExpired))},
 	},
 	{
-		ID: PausedHolder, Severity: checks.Limit, FormerKinds: []ID{MarkerExpired},
+		ID: PausedHolder, Severity: checks.Limit,
 		Title: "a holder that is paused beyond its lease breaks the invariant",
 		Fix:   fence,
 		rules: []rule{
@@ -388,7 +388,7 @@ var table = []Cause{
 		rules: []rule{when(notBroken, failsInOverlap)},
 	},
 	{
-		ID: Interrupted, Severity: checks.Bug, FormerKinds: []ID{WriteWithoutLock}, IsVague: true,
+		ID: Interrupted, Severity: checks.Bug, IsVague: true,
 		Title: "the invariant breaks after a fault, and the cause was not determined",
 		rules: []rule{when(broken, unexplainedAfterFault)},
 	},

@@ -36,7 +36,7 @@ func TestKindsAreDocumentedCauses(t *testing.T) {
 			t.Errorf("%s is listed twice, or has no rule", c.ID)
 		}
 		seen[c.ID] = true
-		kinds := c.FormerKinds
+		var kinds []ID
 		for _, r := range c.rules {
 			if r.when != 0 {
 				kinds = append([]ID{c.kind()}, kinds...)

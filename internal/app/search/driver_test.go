@@ -50,21 +50,6 @@ func TestUnprovenLimitMattersOnlyWithoutFencing(t *testing.T) {
 	}
 }
 
-func TestOldEntryForALeaseInARowAcceptsOnlyBugs(t *testing.T) {
-	k := findingsWith(t, "pause race", "")
-	_, k.learner = readProgram(t, `checks: payments
--- together
-0.001 w1 sql UPDATE leases SET until = $1 -> UPDATE 1  => update leases(1) until=@5s
-0.002 w2 sql UPDATE leases SET until = $1 -> UPDATE 0
-3.002 w1 sql INSERT INTO payments VALUES (7) -> INSERT 0 1  => insert payments()
-3.004 w1 sql DELETE FROM leases -> DELETE 1  => delete leases(1)`).Learn()
-	for found, want := range map[string]causes.ID{"pause foreign-release": causes.Race, "pause paused-holder": ""} {
-		if got := k.acceptedKind(parseFinding(t, found)); got != want {
-			t.Errorf("%s is accepted as %q, want %q", found, got, want)
-		}
-	}
-}
-
 // At one replica, the holder's connection may be attributed to another request.
 func TestRefusalOfAnotherRequestIsUnderTheLockAtOneReplica(t *testing.T) {
 	for properties, want := range map[string]bool{"": false, "shared: true\n": true} {

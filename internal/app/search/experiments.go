@@ -32,7 +32,6 @@ func (c *confirmer) test(o *outcome, j Job) (*outcome, error) {
 		if next == nil {
 			break
 		}
-		next.refuted = append(slices.Clone(last.refuted), last.kind())
 		chain, last = append(chain, next), next
 	}
 	final := chain[len(chain)-1]

@@ -123,17 +123,6 @@ func packageName(dir string) string {
 	return manifest.Name
 }
 
-// Legacy is like [Of], for the baselines that earlier releases wrote.
-func Legacy(command []string) (name string, isCode bool) {
-	if name := sourceFile.FindString(strings.Join(command, " ")); name != "" && !slices.Contains(command, "-cp") {
-		return name, true
-	}
-	if i := firstOperand(command); i > 0 {
-		return command[i], namesCode(".", command, i)
-	}
-	return filepath.Base(command[0]), true
-}
-
 // firstOperand returns the index of the first argument that is neither a flag nor a path, or -1.
 func firstOperand(command []string) int {
 	for i := 1; i < len(command); i++ {
