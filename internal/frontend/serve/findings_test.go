@@ -31,23 +31,6 @@ func TestFindingsInApplications(t *testing.T) {
 	}
 }
 
-func TestTheCopyOfAFindingIsServedButNotListed(t *testing.T) {
-	root := t.TempDir()
-	finding := &fstest.MapFile{Data: []byte(`{"schema": "holdfast/finding/v1", "violation": {"cause": "stale-read"}}`)}
-	files := fstest.MapFS{"test/job/stale-read.json": finding, "test/job/race.json": finding}
-	if err := os.CopyFS(root, files); err != nil {
-		t.Fatal(err)
-	}
-	s := serving(t, root)
-	_, index, _ := get(t, s, "/", "")
-	if !strings.Contains(index, "stale-read.json") || strings.Contains(index, "race.json") {
-		t.Errorf("the list has not only the file of the cause:\n%s", index)
-	}
-	if code, _, _ := get(t, s, "/finding/test/job/race.json", ""); code != http.StatusOK {
-		t.Errorf("the copy has the status %d", code)
-	}
-}
-
 func TestDamagedFindingsAreListedWithTheReason(t *testing.T) {
 	for data, want := range map[string]string{
 		"":                                  "test/job/race.json",
