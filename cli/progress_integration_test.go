@@ -16,7 +16,7 @@ func TestProgressOnATerminal(t *testing.T) {
 		"run":     "run slow-work --lock release-without-owner-check --seeds 1500",
 		"matrix":  "matrix --scenario slow-work --lock release-without-owner-check --seeds 1500",
 		"gate":    "gate --suite quick --lock release-without-owner-check --seeds 400",
-		"explore": "explore basic --depth 2 --budget 1m",
+		"explore": "explore basic --faults 2 --budget 1m",
 	} {
 		const columns = 100
 		file, written, said := terminal(t, columns)

@@ -112,7 +112,7 @@ func TestReplayKeepsFailOn(t *testing.T) {
 		{"", "--fail-on availability", "--fail-on availability"},
 		{"fail-on: availability", "", "--fail-on availability"},
 		{"fenced: true", "--fail-on availability", "--fail-on availability"},
-		{"", "--fenced", "--fail-on limit"},
+		{"fenced: true", "", "--fail-on limit"},
 	} {
 		f, err := parseTestFlags(t, c.section, strings.Fields(c.args)...)
 		if got := f.replay(nil); err != nil || !strings.Contains(got, c.want) {
@@ -127,13 +127,12 @@ func TestFailOnOption(t *testing.T) {
 		fenced        bool
 	}{
 		{"", "--fail-on limit", true},
-		{"", "--fenced", true},
 		{"", "--fail-on availability", false},
 		{"fail-on: limit", "", true},
 		{"fenced: true", "", true},
 		{"fenced: true", "--fail-on bug", false},
-		{"fail-on: bug", "--fenced", true},
-		{"fail-on: limit", "--fenced=false", false},
+		{"fail-on: bug", "--fail-on limit", true},
+		{"fail-on: limit", "--fail-on bug", false},
 	} {
 		f, err := parseTestFlags(t, c.section, strings.Fields(c.args)...)
 		if search, _ := f.search(); err != nil || search.Fenced != c.fenced {

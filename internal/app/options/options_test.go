@@ -61,7 +61,7 @@ func TestResolveTranslatesConventions(t *testing.T) {
 }
 
 func TestFencedContradictsALowerThreshold(t *testing.T) {
-	const want = "--fenced means --fail-on limit, and contradicts --fail-on bug: remove one"
+	const want = "fenced means fail-on limit, and contradicts fail-on bug: remove one"
 	o := Options{Fenced: true, FailOn: "bug"}
 	if err := o.Resolve(CommandLine); err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)

@@ -64,14 +64,22 @@ func (o Options) Threshold() checks.Severity {
 	return checks.Bug
 }
 
+// CheckFenced returns an error if FailOn contradicts Fenced.
+func (o Options) CheckFenced() error {
+	if o.Fenced && o.FailOn != "" && o.FailOn != string(checks.Limit) {
+		return fmt.Errorf("fenced means fail-on limit, and contradicts fail-on %s: remove one", o.FailOn)
+	}
+	return nil
+}
+
 // checkProgram validates the options of an application that consists of commands.
 func (o *Options) checkProgram(f FrontEnd) error {
+	if err := o.CheckFenced(); err != nil {
+		return err
+	}
 	failOn := f.Name("fail-on")
-	toleratesLimits := o.FailOn != "" && o.FailOn != string(checks.Limit)
 	isBlank := func(command string) bool { return strings.TrimSpace(command) == "" }
 	switch {
-	case o.Fenced && toleratesLimits:
-		return fmt.Errorf("%s means %s limit, and contradicts %[2]s %s: remove one", f.Name("fenced"), failOn, o.FailOn)
 	case len(o.Command) == 0 && len(o.Programs) == 0:
 		return errors.New("name the program to test in holdfast.yaml or after --, as in: " +
 			"holdfast test --check ./check.sh -- python3 worker.py")

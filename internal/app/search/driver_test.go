@@ -37,7 +37,7 @@ func TestOnlyABugInAnOrderRulesOutClockPlans(t *testing.T) {
 	}
 }
 
-// With --fenced a limit fails the search as a bug does, so it does not matter which of the two a finding is.
+// With --fail-on limit, a limit fails the search as a bug does, so it does not matter which of the two a finding is.
 func TestUnprovenLimitMattersOnlyWithoutFencing(t *testing.T) {
 	for _, isFenced := range []bool{false, true} {
 		d := newDriver(t.Context(), Search{}, nil)

@@ -95,7 +95,10 @@ func (p Pair) Options(command []string) (options.Options, error) {
 	flags.StringVar(&o.Once, "once", "", "")
 	flags.DurationVar(&o.For, "for", 0, "")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "")
-	flags.BoolVar(&o.Fenced, "fenced", false, "")
+	flags.Func("fail-on", "", func(severity string) error {
+		o.Fenced = severity == "limit"
+		return nil
+	})
 	lists := map[string]*[]string{"request": &o.Requests, "lock-key": &o.LockKeys, "data-key": &o.DataKeys}
 	for name, list := range lists {
 		flags.Func(name, "", func(value string) error {
