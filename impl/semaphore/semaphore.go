@@ -46,8 +46,6 @@ type Settings struct {
 	Permits int
 	// ClientTime takes the clients' wall clocks for the scores.
 	ClientTime bool
-
-	_ struct{} // named fields only
 }
 
 // Lock is one client's lock object. It implements [impl.Semaphore].

@@ -29,8 +29,6 @@ type Pool[S any] struct {
 	idle    []S
 	closed  bool
 	running sync.WaitGroup
-
-	_ struct{} // named fields only
 }
 
 // Take returns an idle session, or opens a new one.

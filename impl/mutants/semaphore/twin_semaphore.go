@@ -42,8 +42,6 @@ type Settings struct {
 	Permits int
 
 	ClientTime bool
-
-	_ struct{}
 }
 
 type Lock struct {

@@ -34,8 +34,6 @@ type Claim struct {
 	Shows string
 	// Right is who was right, and under which assumption.
 	Right string
-
-	_ struct{} // named fields only
 }
 
 // on returns a test of a lock in a scenario.

@@ -36,8 +36,6 @@ type Etcd struct {
 	// 500 ms, half of etcd's defaults. The minimum lease is 1.5 times Election, rounded up to a second:
 	// 1 s with 500 ms. Source: minTTL in etcdserver.NewServer.
 	Heartbeat, Election time.Duration
-
-	_ struct{} // named fields only
 }
 
 // FindEtcd returns the path of the etcd program.

@@ -21,8 +21,6 @@ type Postgres struct {
 	Listen string
 	// Password of [PostgresUser]; without one every connection is trusted.
 	Password string
-
-	_ struct{} // named fields only
 }
 
 // PostgresUser is the superuser of the servers described here, which listen on a

@@ -39,8 +39,6 @@ type Command struct {
 	// Ready makes one check over a new connection to the client port. It returns nil if the server is
 	// serving clients, which in a cluster means that it has a leader.
 	Ready func(ctx context.Context, dial Dial) error
-
-	_ struct{} // named fields only
 }
 
 // Dial opens a connection to the server's port for clients.

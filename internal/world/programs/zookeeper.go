@@ -29,8 +29,6 @@ type ZooKeeper struct {
 	// Tick is ZooKeeper's basic time unit; 200 ms if zero. A session's timeout is between 2 ticks (400
 	// ms) and 40 s, the maximum with ZooKeeper's default tick of 2 s.
 	Tick time.Duration
-
-	_ struct{} // named fields only
 }
 
 // zookeeperJar is where Debian's libzookeeper-java puts it. Its manifest names

@@ -55,8 +55,6 @@ type Application struct {
 	GoRun func(*exec.Cmd) (*exec.Cmd, error)
 	// CPULimit, if not 0, is the CPU time that each process may use. It replaces the limits that detect a busy loop.
 	CPULimit time.Duration
-
-	_ struct{} // named fields only
 }
 
 // Checkpoints connects a run to the checkpoints that follow an [Original]. Each function may be nil. If the run gets
@@ -78,8 +76,6 @@ type Checkpoints struct {
 	Copied func()
 	// Repeats receives the reason why runs repeat a part of the startup.
 	Repeats func(reason string)
-
-	_ struct{} // named fields only
 }
 
 // withDefaults returns a copy in which no function is nil. The receiver may be nil.

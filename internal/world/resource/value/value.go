@@ -30,8 +30,6 @@ type Call struct {
 	Fence *uint64
 	// Seen is the version that the writer has read.
 	Seen int64
-
-	_ struct{} // named fields only
 }
 
 // Outcome is the result of a call.
@@ -43,8 +41,6 @@ type Outcome struct {
 	Highest uint64
 	// Unread is set if a write was refused because its writer had not read Version.
 	Unread bool
-
-	_ struct{} // named fields only
 }
 
 // ErrStore is wrapped by every error of a store. The failed call may or may not have been applied.
