@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
@@ -35,7 +36,7 @@ func ValidateJUnit(t testing.TB, text string) error {
 // TestJUnitFollowsTheSchema: with every outcome, with hostile text, and with
 // nothing at all.
 func TestJUnitFollowsTheSchema(t *testing.T) {
-	for name, g := range map[string]*Gate{
+	for name, g := range map[string]*judge.Report{
 		"mixed": gateOf(mixedKnown, 1, 1, mixed()...), "a shard": gateOf(mixedKnown, 2, 3, mixed()...), "hostile": hostileGate(), "no case": gateOf(nil, 1, 1),
 	} {
 		if err := ValidateJUnit(t, form(t, g, "junit")); err != nil {

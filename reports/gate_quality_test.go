@@ -4,16 +4,18 @@ import (
 	"bytes"
 	"encoding/json"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/checker/judge"
 )
 
 // TestCodeQuality: every finding has an identity that no seed, no sentence and no baseline
 // changes, since GitLab compares two branches by it.
 func TestCodeQuality(t *testing.T) {
-	issues := func(g *Gate) map[string]map[string]any {
+	issues := func(g *judge.Report) map[string]map[string]any {
 		t.Helper()
 		var b bytes.Buffer
 		var list []map[string]any
-		if err := g.CodeQuality(&b); err != nil {
+		if err := NewGate(g).CodeQuality(&b); err != nil {
 			t.Fatal(err)
 		}
 		if err := json.Unmarshal(b.Bytes(), &list); err != nil {

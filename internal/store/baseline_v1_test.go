@@ -90,9 +90,9 @@ func rewritten(t *testing.T, b *Baseline) *Baseline {
 // inShard returns the entries of a baseline as a merge reads them from a result. An old result has no schema there.
 func inShard(t *testing.T, entries []judge.Finding, isOld bool) []judge.Finding {
 	t.Helper()
-	g := reports.Gate{Schema: judge.ReportSchema, Baseline: &judge.Baseline{Findings: entries}}
+	g := judge.Report{Schema: judge.ReportSchema, Baseline: &judge.Baseline{Findings: entries}}
 	var text bytes.Buffer
-	if err := g.JSON(&text); err != nil {
+	if err := reports.NewGate(&g).JSON(&text); err != nil {
 		t.Fatal(err)
 	}
 	document := text.String()
@@ -127,7 +127,7 @@ func TestABaselineOfV1AcceptsWhatItAccepted(t *testing.T) {
 		for how, entries := range map[string][]judge.Finding{
 			"as stored":            b.Findings,
 			"after an addition":    rewritten(t, extended).Findings,
-			"after another's gate": rewritten(t, b.Updated(&reports.Gate{})).Findings,
+			"after another's gate": rewritten(t, b.Updated(&judge.Report{})).Findings,
 			"in a shard":           inShard(t, b.Findings, false),
 			"in an old shard":      inShard(t, asWritten(t, name), true),
 		} {
@@ -186,7 +186,7 @@ func TestOnlyAWholeSearchConvertsAnEntryOfV1(t *testing.T) {
 		"out of budget": {judge.Case{Coverage: &judge.Coverage{}}, false},
 		"quick, a lock": {judge.Case{Calls: &judge.Calls{}}, false},
 	} {
-		g := &reports.Gate{Cases: []judge.Case{c.search}, Findings: []judge.SuiteFinding{{Finding: seen, Known: true}}}
+		g := &judge.Report{Cases: []judge.Case{c.search}, Findings: []judge.SuiteFinding{{Finding: seen, Known: true}}}
 		entries := rewritten(t, mustRead(t, pathOfV1("kinds")).Updated(g)).Findings
 		if len(entries) != 3 || !judge.Accepts(entries, seen) || entries[2].Note != "rare" {
 			t.Errorf("%s: the baseline has become %+v", name, entries)

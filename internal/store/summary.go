@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
 // AppendSummary appends a gate's result to a GitHub step summary file.
-func AppendSummary(path string, g *reports.Gate) error {
+func AppendSummary(path string, g *judge.Report) error {
 	limit := reports.SummaryLimit
 	if info, err := os.Stat(path); err == nil {
 		limit -= int(info.Size())
@@ -18,5 +19,5 @@ func AppendSummary(path string, g *reports.Gate) error {
 	if err != nil {
 		return fmt.Errorf("write the summary: %w", err)
 	}
-	return errors.Join(g.Markdown(f, limit), f.Close())
+	return errors.Join(reports.NewGate(g).Markdown(f, limit), f.Close())
 }

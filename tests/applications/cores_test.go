@@ -48,7 +48,7 @@ func reportOn(t *testing.T, cores int, p incidents.Pair, command []string) (repo
 	result := s.Report(cases)
 	result.Evaluate()
 	var out bytes.Buffer
-	if err := (*reports.Gate)(&result).JSON(&out); err != nil {
+	if err := reports.NewGate(&result).JSON(&out); err != nil {
 		t.Fatal(err)
 	}
 	return wallTime.ReplaceAll(out.Bytes(), nil), earlyWorkers

@@ -28,7 +28,7 @@ func TestWordingOfReports(t *testing.T) {
 		for _, r := range []result{
 			runWitness(t, p, p.Broken, replaying(stored.Broken)), runWitness(t, p, p.Fixed, replaying(stored.Fixed)),
 		} {
-			if err := (*reports.Gate)(&r.report).Text(&text, reports.TextOptions{Width: 100}); err != nil {
+			if err := reports.NewGate(&r.report).Text(&text, reports.TextOptions{Width: 100}); err != nil {
 				t.Fatal(err)
 			}
 			text.WriteString("\n----\n")

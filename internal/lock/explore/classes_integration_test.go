@@ -16,7 +16,7 @@ func TestEveryClassIsRun(t *testing.T) {
 	crashes := func(p plan) bool { return p.faults[0].kind == "client crash" }
 	headline := func(f *Findings) string {
 		var b strings.Builder
-		if err := f.Report().Text(&b, reports.TextOptions{}); err != nil {
+		if err := reports.NewGate(f.Report()).Text(&b, reports.TextOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		return b.String()
