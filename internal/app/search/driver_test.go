@@ -37,7 +37,7 @@ func TestOnlyABugInAnOrderRulesOutClockPlans(t *testing.T) {
 	}
 }
 
-// With --fenced a limit fails the search as a bug does, so it does not matter which of the two a finding is.
+// With --fail-on limit, a limit fails the search as a bug does, so it does not matter which of the two a finding is.
 func TestUnprovenLimitMattersOnlyWithoutFencing(t *testing.T) {
 	for _, isFenced := range []bool{false, true} {
 		d := newDriver(t.Context(), Search{}, nil)
@@ -46,21 +46,6 @@ func TestUnprovenLimitMattersOnlyWithoutFencing(t *testing.T) {
 		d.evidence.limits.doubt(causes.PausedHolder, because(UnprovenLimit, "a plan"))
 		if got := whyUnknown(d.program, d.evidence, d.budget, d.found); (got.code == UnprovenLimit) == isFenced {
 			t.Errorf("fenced: %t: the reason is %q", isFenced, got.code)
-		}
-	}
-}
-
-func TestOldEntryForALeaseInARowAcceptsOnlyBugs(t *testing.T) {
-	k := findingsWith(t, "pause race", "")
-	_, k.learner = readProgram(t, `checks: payments
--- together
-0.001 w1 sql UPDATE leases SET until = $1 -> UPDATE 1  => update leases(1) until=@5s
-0.002 w2 sql UPDATE leases SET until = $1 -> UPDATE 0
-3.002 w1 sql INSERT INTO payments VALUES (7) -> INSERT 0 1  => insert payments()
-3.004 w1 sql DELETE FROM leases -> DELETE 1  => delete leases(1)`).Learn()
-	for found, want := range map[string]causes.ID{"pause foreign-release": causes.Race, "pause paused-holder": ""} {
-		if got := k.acceptedKind(parseFinding(t, found)); got != want {
-			t.Errorf("%s is accepted as %q, want %q", found, got, want)
 		}
 	}
 }

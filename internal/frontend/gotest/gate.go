@@ -49,7 +49,7 @@ func (s *session) runGate() {
 		}
 		s.origins[idOf(c)] = origin{from, sub}
 	}
-	s.report = judge.Report(*s.gate.Play(s.t.Context(), jobs, id))
+	s.report = *s.gate.Play(s.t.Context(), jobs, id)
 	s.selectFindings()
 }
 
