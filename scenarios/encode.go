@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
@@ -18,9 +16,9 @@ import (
 // file cannot express, such as a span with both TTLs and time units. Other validation is left to Parse.
 func Encode(s *Scenario) ([]byte, error) {
 	e, usual := &encoder{}, defaults()
-	doc := yaml.MapSlice{}
-	put := func(key string, value any) { doc = append(doc, yaml.MapItem{Key: key, Value: value}) }
-	putMap := func(key string, items yaml.MapSlice) {
+	doc := mapping{}
+	put := func(key string, value any) { doc = append(doc, entry{key, value}) }
+	putMap := func(key string, items mapping) {
 		if len(items) > 0 {
 			put(key, items)
 		}
@@ -57,7 +55,7 @@ func Encode(s *Scenario) ([]byte, error) {
 	putMap("expect", e.expect(s.Expect))
 	putMap("coverage", e.set(reflect.ValueOf(s.Coverage)))
 	var out strings.Builder
-	e.writeMap(&out, "", "", doc)
+	writeMap(&out, "", "", doc)
 	if e.err != nil {
 		return nil, fmt.Errorf("encode scenario %s: %w", s.Name, e.err)
 	}
@@ -77,8 +75,7 @@ func (s *Scenario) Validate() error {
 	return nil
 }
 
-// encoder turns values into what the YAML library writes, in the order of
-// their fields.
+// encoder turns values into mappings, lists and scalars, in the order of their fields.
 type encoder struct{ err error }
 
 func (e *encoder) fail(format string, args ...any) {
@@ -120,7 +117,7 @@ func (e *encoder) value(v reflect.Value) any {
 }
 
 // sorted writes a map whose keys are words.
-func (e *encoder) sorted(v reflect.Value) yaml.MapSlice {
+func (e *encoder) sorted(v reflect.Value) mapping {
 	keys := v.MapKeys()
 	slices.SortFunc(keys, func(a, b reflect.Value) int {
 		if a.String() < b.String() {
@@ -128,54 +125,54 @@ func (e *encoder) sorted(v reflect.Value) yaml.MapSlice {
 		}
 		return 1
 	})
-	out := yaml.MapSlice{}
+	out := mapping{}
 	for _, k := range keys {
-		out = append(out, yaml.MapItem{Key: k.String(), Value: e.value(v.MapIndex(k))})
+		out = append(out, entry{k.String(), e.value(v.MapIndex(k))})
 	}
 	return out
 }
 
 // set returns the fields of a struct that are not zero.
-func (e *encoder) set(v reflect.Value) yaml.MapSlice { return e.changed(v, reflect.Zero(v.Type())) }
+func (e *encoder) set(v reflect.Value) mapping { return e.changed(v, reflect.Zero(v.Type())) }
 
 // changed returns the fields of a struct that differ from those of another, which has the defaults.
-func (e *encoder) changed(v, usual reflect.Value) yaml.MapSlice {
-	out := yaml.MapSlice{}
+func (e *encoder) changed(v, usual reflect.Value) mapping {
+	out := mapping{}
 	for i := range v.NumField() {
 		f := v.Field(i)
 		// An empty string is never valid in a file, and stands for the default.
 		isEmpty := f.Kind() == reflect.String && f.IsZero()
 		if !isEmpty && !reflect.DeepEqual(f.Interface(), usual.Field(i).Interface()) {
-			out = append(out, yaml.MapItem{Key: keyOf(v.Type().Field(i)), Value: e.value(f)})
+			out = append(out, entry{keyOf(v.Type().Field(i)), e.value(f)})
 		}
 	}
 	return out
 }
 
-func (e *encoder) step(st nemesis.Step) yaml.MapSlice {
+func (e *encoder) step(st nemesis.Step) mapping {
 	when := e.set(reflect.ValueOf(trigger(st.When)))
 	if len(when) == 0 { // the beginning of the run
-		when = append(when, yaml.MapItem{Key: "at", Value: nemesis.Span{}.String()})
+		when = append(when, entry{"at", nemesis.Span{}.String()})
 	}
 	if st.Fault == nil {
 		e.fail("a step has no fault")
 		return nil
 	}
-	out := yaml.MapSlice{{Key: "when", Value: when}, {Key: st.Fault.Kind(), Value: e.set(reflect.ValueOf(st.Fault))}}
+	out := mapping{{"when", when}, {st.Fault.Kind(), e.set(reflect.ValueOf(st.Fault))}}
 	if !st.For.IsZero() {
-		out = append(out, yaml.MapItem{Key: "for", Value: e.value(reflect.ValueOf(st.For))})
+		out = append(out, entry{"for", e.value(reflect.ValueOf(st.For))})
 	}
 	if len(st.Topologies) > 0 {
-		out = append(out, yaml.MapItem{Key: "topologies", Value: e.value(reflect.ValueOf(st.Topologies))})
+		out = append(out, entry{"topologies", e.value(reflect.ValueOf(st.Topologies))})
 	}
 	return out
 }
 
 // expect writes the per-lock form, which can express every expectation.
-func (e *encoder) expect(x Expect) yaml.MapSlice {
-	out := yaml.MapSlice{}
+func (e *encoder) expect(x Expect) mapping {
+	out := mapping{}
 	for _, lock := range slices.Sorted(maps.Keys(x)) {
-		out = append(out, yaml.MapItem{Key: lock, Value: e.sorted(reflect.ValueOf(x[lock]))})
+		out = append(out, entry{lock, e.sorted(reflect.ValueOf(x[lock]))})
 	}
 	return out
 }

@@ -3,7 +3,7 @@ package scenarios
 import (
 	"slices"
 
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 )
@@ -26,13 +26,13 @@ func values(check string) []string {
 
 // decodeYAML reads either form: a flat map from checks to values, which holds
 // for all locks, or a map from locks to such maps.
-func (e *Expect) decodeYAML(d *decoder, path string, n ast.Node) {
+func (e *Expect) decodeYAML(d *decoder, path string, n *yaml.Node) {
 	pairs, ok := d.pairs(path, n)
 	if !ok {
 		return
 	}
 	out := Expect{}
-	if !slices.ContainsFunc(pairs, func(p pair) bool { _, isMap := p.value.(ast.MapNode); return isMap }) {
+	if !slices.ContainsFunc(pairs, func(p pair) bool { return p.value.Kind == yaml.MappingNode }) {
 		out[Default] = d.expectation(path, pairs)
 		*e = out
 		return

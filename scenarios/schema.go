@@ -11,9 +11,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/goccy/go-yaml/ast"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
+	"go.yaml.in/yaml/v3"
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
 )
@@ -45,11 +45,16 @@ func CompiledSchema(url string, text []byte) func() *jsonschema.Schema {
 }
 
 // checkSchema validates the tree against the published scenario schema.
-func (d *decoder) checkSchema(root ast.Node) { d.validateSchema(compiled(), root) }
+func (d *decoder) checkSchema(root *yaml.Node) { d.validateSchema(compiled(), root) }
 
 // validateSchema records an error if the tree violates a schema.
-func (d *decoder) validateSchema(schema *jsonschema.Schema, root ast.Node) {
-	err := schema.Validate(plain(root))
+func (d *decoder) validateSchema(schema *jsonschema.Schema, root *yaml.Node) {
+	var document any
+	if err := root.Decode(&document); err != nil {
+		d.fail("", "%v", err)
+		return
+	}
+	err := schema.Validate(document)
 	var refused *jsonschema.ValidationError
 	if !errors.As(err, &refused) {
 		return
@@ -89,34 +94,4 @@ func describeRefusal(refusal jsonschema.ErrorKind) string {
 func decimal(r *big.Rat) string {
 	digits, _ := r.FloatPrec()
 	return r.FloatString(digits)
-}
-
-// plain converts the tree to JSON values.
-func plain(n ast.Node) any {
-	switch n := n.(type) {
-	case ast.MapNode:
-		out := map[string]any{}
-		for it := n.MapRange(); it.Next(); {
-			out[it.Key().GetToken().Value] = plain(it.Value())
-		}
-		return out
-	case *ast.SequenceNode:
-		out := []any{}
-		for _, item := range n.Values {
-			out = append(out, plain(item))
-		}
-		return out
-	case *ast.BoolNode:
-		return n.Value
-	case *ast.IntegerNode:
-		return n.Value
-	case *ast.FloatNode:
-		return n.Value
-	case *ast.NullNode:
-		return nil
-	}
-	if s, ok := text(n); ok {
-		return s
-	}
-	return n.GetToken().Value
 }

@@ -1,156 +1,134 @@
 package yamlfile
 
 import (
+	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"testing"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
+	"time"
 )
 
-func TestLimits(t *testing.T) {
-	r := strings.Repeat
-	keys := func(n int) (text string) {
-		for i := range n {
-			text += fmt.Sprintf("k%d: 1\n", i)
-		}
-		return text
-	}
-	for _, c := range []struct {
-		want  string
-		limit int
-		file  func(n int) string
-	}{
-		{"nested more than 20", maxDepth, func(n int) string { return r("[", n) + r("]", n) }},
-		{"nested more than 20", maxDepth, func(n int) string { return r("{a: ", n) + "1" + r("}", n) }},
-		{"nested more than 20", maxDepth, func(n int) string { return r("- ", n) + "x" }},
-		{"more than 1000 keys", maxKeys, keys},
-		{"longer than 1024 bytes", maxPath, func(n int) string { return "a:\n " + r("k", n-3) + ": 1" }},
-		{"more than 20000 YAML tokens", maxTokens / 2, func(n int) string { return r("- 1\n", n) }},
-		{"document markers", maxMarkers, func(n int) string { return "a: 1\n" + r("---\n", n) }},
-		{"blank lines", maxBlank, func(n int) string { return "a: |\n x\n" + r("\n", n) + "b: 1" }},
-		{"tabs in one line", maxRepeat, func(n int) string { return `a: "` + r("\t", n) + `x"` }},
-		{`consecutive "<"`, maxRepeat, func(n int) string { return "a: " + r("<", n) }},
-		{"64 KiB", MaxSize, func(n int) string { return r("x", n) }},
+func TestValues(t *testing.T) {
+	for text, want := range map[string]string{
+		"[010, 0x1F, 1_000, 1.5e3, True, ~]":      `[8,31,1000,1500,true,null]`,
+		"[yes, off, 5s, 10:30, 2024-01-01]":       `["yes","off","5s","10:30","2024-01-01"]`,
+		"[08540, 12e45, 0X1F]":                    `["08540","12e45","0X1F"]`,
+		"99999999999999999999":                    `"99999999999999999999"`,
+		"[curl, /buy?id=1, ?, :8080, {a: ::1}]":   `["curl","/buy?id=1","?",":8080",{"a":"::1"}]`,
+		"[a ! b, '! c']":                          `["a ! b","! c"]`,
+		`["a\/b\\/\"", 'a\/b', "\ud83d\ude00\\"]`: "[\"a/b\\\\/\\\"\",\"a\\\\/b\",\"\U0001f600\\\\\"]",
+		"{\n\t\"a\":1,\n\t\"b\": [\n\t\t2\n\t]}":  `{"a":1,"b":[2]}`,
+		"%YAML 1.2\n---\na # caf\xe9\n---\n":      `"a"`,
+		"[&x {a: 1}, *x]":                         `[{"a":1},{"a":1}]`,
+
+		"a: python3\tlock.py\n":  `{"a":"python3\tlock.py"}`,
+		"a: 1\t0\n":              `{"a":"1\t0"}`,
+		"a: x \t y\t# comment\n": `{"a":"x \t y"}`,
+		"a: x\ty\n  x\ty\n":      `{"a":"x\ty x\ty"}`,
+		"a:\tx\t\n":              `{"a":"x"}`,
+		"['x\ty', \"x\ty\"]\n":   `["x\ty","x\ty"]`,
+		"a: |\n  x\ty\n  xy\n":   `{"a":"x\ty\nxy\n"}`,
 	} {
-		if root, problem := Parse([]byte(c.file(c.limit)), Options{}); problem != nil || root == nil {
-			t.Errorf("%s: at the limit: %v", c.want, problem)
+		root, problem := Parse([]byte(text), Options{Aliases: true})
+		if problem != nil {
+			t.Errorf("%q: %v", text, problem)
+			continue
 		}
-		if _, problem := Parse([]byte(c.file(c.limit+1)), Options{}); problem == nil || !strings.Contains(problem.Message, c.want) {
-			t.Errorf("past the limit: got %v, want %q", problem, c.want)
+		var value any
+		err := root.Decode(&value)
+		if got, _ := json.Marshal(value); err != nil || string(got) != want {
+			t.Errorf("%q: got %s, %v, want %s", text, got, err, want)
 		}
 	}
 }
 
-func TestAliases(t *testing.T) {
+func TestErrorsHaveTheirLine(t *testing.T) {
+	const head = "# a comment\ntest:\n  request: [a,\n    b]\n"
+	for rest, want := range map[string]string{
+		" for: 2m":             "line 5: invalid YAML",
+		"   for: 2m":           "line 5: invalid YAML",
+		"\tfor: 2m":            "line 5: invalid YAML",
+		"  for:2m":             "line 5: invalid YAML",
+		"  - a":                "line 5: invalid YAML",
+		"  a: [b":              "line 5: invalid YAML",
+		"  a: 'b":              "line 5: invalid YAML",
+		"  a: b: c":            "line 5: invalid YAML",
+		`  a: "\d"`:            "line 5: invalid YAML",
+		"  a: *b":              "line 5: invalid YAML: unknown anchor",
+		"  a: \x1b":            "line 5: invalid YAML: control characters",
+		"  'request': c":       `line 5, column 3: invalid YAML: the key "request" is already defined in line 3`,
+		"  a: {b:1}":           "line 5, column 7: put a space after the colon",
+		"  a: caf\xe9":         "line 5, column 6: invalid UTF-8",
+		"  a: &b c":            "line 5, column 6: anchors, aliases and tags",
+		"  a: !b c":            "line 5, column 6: anchors, aliases and tags",
+		"  a: ! grep -q x log": "line 5, column 6: anchors, aliases and tags",
+		"---":                  "line 6, column 3: a second document",
+	} {
+		_, problem := Parse([]byte(head+rest+"\n  grace: 1s\n  workers: 2\n"), Options{})
+		if problem == nil || !strings.HasPrefix(problem.Error(), want) {
+			t.Errorf("%q: got %v, want %s", rest, problem, want)
+		}
+	}
+}
+
+func TestLimits(t *testing.T) {
+	if root, problem := Parse([]byte(strings.Repeat("x", MaxSize)), Options{}); root == nil {
+		t.Errorf("a file at the limit: %v", problem)
+	}
+	bomb := "- &a0 x\n"
+	for i := range 40 {
+		bomb += fmt.Sprintf("- &a%d [*a%d, *a%[2]d]\n", i+1, i)
+	}
 	for text, want := range map[string]string{
-		"a: &x 1\nb: *x":   "",
-		"a: &x [*x]":       "once its aliases are expanded",
-		"a: &x 1\nb: &x 2": "defined twice",
+		strings.Repeat("x", MaxSize+1): "64 KiB",
+		strings.Repeat("[", MaxSize):   "exceeded max depth",
+		bomb:                           "once its aliases are expanded",
+		"a: &x [*x]":                   "contains itself",
 	} {
 		_, problem := Parse([]byte(text), Options{Aliases: true})
-		if (problem == nil) != (want == "") || problem != nil && !strings.Contains(problem.Message, want) {
-			t.Errorf("%q: got %v, want %q", text, problem, want)
+		if problem == nil || !strings.Contains(problem.Message, want) {
+			t.Errorf("%.20q: got %v, want %q", text, problem, want)
 		}
 	}
 }
 
-// depthOf measures how deeply collections are nested in a tree.
-type depthOf struct {
-	depth   int
-	deepest *int
-}
-
-func (d depthOf) Visit(n ast.Node) ast.Visitor {
-	switch n.(type) {
-	case *ast.MappingNode, *ast.SequenceNode:
-		d.depth++
+func TestDecode(t *testing.T) {
+	type file struct {
+		Text   string            `yaml:"text"`
+		Flag   bool              `json:"flag"`
+		Count  int               `yaml:"count"`
+		Share  float64           `yaml:"share"`
+		Wait   time.Duration     `yaml:"wait"`
+		Words  []string          `yaml:"words"`
+		Env    map[string]string `yaml:"env"`
+		Hidden string            `yaml:"-"`
 	}
-	*d.deepest = max(*d.deepest, d.depth)
-	return d
-}
-
-// checkDepth fails if the parser accepts text and nests it more deeply than shape predicts. It
-// reports whether the parser accepted it.
-func checkDepth(t *testing.T, text string) bool {
-	if _, problem := Parse([]byte(text), Options{Aliases: true}); problem != nil || strings.ContainsAny(text, "#\r") {
-		return false
-	}
-	file, err := parser.Parse(tokenize(text), 0)
-	if err != nil {
-		return false
-	}
-	documents, _ := parser.CreateGroupedTokens(tokenize(text))
-	actual, predicted := 0, 0
-	for i, doc := range documents {
-		var s shape
-		for _, token := range doc.Group.Tokens {
-			s.add(token)
-			predicted = max(predicted, len(s.open))
-		}
-		if body := file.Docs[i].Body; body != nil {
-			ast.Walk(depthOf{0, &actual}, body)
-		}
-	}
-	if actual > predicted+1 { // a tag can turn a scalar into an empty collection
-		t.Errorf("%q: the parser nests %d levels, shape predicts %d", text, actual, predicted)
-	}
-	return true
-}
-
-func TestShapeFollowsTheParser(t *testing.T) {
-	parts := []string{"- ", "-\n", "K: ", "K:\n", "\n", "\n", " ", "  ", "[", "]", "{", "}", ", ", "x", "? ", ": ", "&K ", "&K\n", "!t\n", "!t "}
-	rng, accepted := rand.New(rand.NewPCG(1, 2)), 0
-	draw := func(n int) (text string) {
-		for range n {
-			text += parts[rng.IntN(len(parts))]
-		}
-		return text
-	}
-	for range 10_000 {
-		text := draw(rng.IntN(2)) + strings.Repeat(draw(1+rng.IntN(5)), 4) + strings.Repeat(draw(rng.IntN(3)), 4)
-		for i := 0; strings.Contains(text, "K"); i++ {
-			text = strings.Replace(text, "K", "k"+string(rune('a'+i)), 1)
-		}
-		if checkDepth(t, text) {
-			accepted++
-		}
-	}
-	if accepted < 500 {
-		t.Errorf("only %d documents were valid", accepted)
-	}
-}
-
-func FuzzShape(f *testing.F) {
-	for _, text := range []string{"a:\n-\nb:\n-\nc: 1", "[ - - - x ]", "{a:\n b: 1\n }, c: {d: 1}}", "- !t\n- &a\n- ? k\n  : v"} {
-		f.Add(text)
-	}
-	f.Fuzz(func(t *testing.T, text string) { checkDepth(t, text) })
-}
-
-func TestTabsInValues(t *testing.T) {
 	for text, want := range map[string]string{
-		"a: python3\tlock.py\nb: 1\n": "python3\tlock.py",
-		"a: 1\t0\n":                   "1\t0",
-		"a: x \t y\t# comment\n":      "x \t y",
-		"a: x\ty\n  x\ty\n":           "x\ty x\ty",
-		"a:\tx\t\n":                   "x",
-		"a: 'x\ty'\n":                 "x\ty",
-		"a: |\n  x\ty\n  xy\n":        "x\ty\nxy\n",
+		"{text: 1.10, flag: Yes, count: 010, share: 1e-2, wait: 5s}": "{1.10 true 8 0.01 5s [] map[] }",
+		"{text: , flag: ~, count: '2', words: [a, null, b]}":         "{ false 2 0 0s [a  b] map[] }",
+		"env: {A: own, <<: [{A: x, B: first}, {B: y, <<: {C: 1}}]}":  "{ false 0 0 0s [] map[A:own B:first C:1] }",
+
+		"text: a\ncolour: red": `line 2, column 1: unknown field "colour"`,
+		"'-': a":               `line 1, column 1: unknown field "-"`,
+		"count: 2.5":           `line 1, column 8: count: expected a whole number, got "2.5"`,
+		"wait: 5":              `line 1, column 7: wait: expected a duration such as 5s, got "5"`,
+		"words:\n- a\n- [b]":   "line 3, column 3: words: expected a text",
+		"words: a":             "line 1, column 8: words: expected a list",
+		"env: {[a]: b}":        "line 1, column 7: env: a key must be a text",
+		"[]":                   "line 1, column 1: expected a map",
 	} {
 		root, problem := Parse([]byte(text), Options{})
 		if problem != nil {
 			t.Fatalf("%q: %v", text, problem)
 		}
-		var got map[string]any
-		if err := yaml.NodeToValue(root, &got); err != nil || got["a"] != want {
-			t.Errorf("%q: got %q, %v, want %q", text, got["a"], err, want)
+		var f file
+		err := Decode(root, &f)
+		got := fmt.Sprint(f)
+		if err != nil {
+			got = err.Error()
 		}
-	}
-	if _, problem := Parse([]byte("a: \"x\ty\"\nb: 1\n"), Options{}); problem == nil || !strings.Contains(problem.Message, `write it as \t`) {
-		t.Errorf("a tab in double quotes: %v", problem)
+		if got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
 	}
 }

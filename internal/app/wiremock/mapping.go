@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Mapping is a stub as WireMock's files have it. It is exported only so that package yaml can fill it when embedded.
-type Mapping struct {
+// mapping is a stub as WireMock's files have it.
+type mapping struct {
 	Request  requestPattern     `json:"request"`
 	Response responseDefinition `json:"response"`
 	Priority *integer           `json:"priority"`
@@ -33,7 +33,7 @@ type Mapping struct {
 	Index      int    `json:"insertionIndex"`
 }
 
-func (m *Mapping) compile(bodies string) (*Stub, error) {
+func (m *mapping) compile(bodies string) (*Stub, error) {
 	const defaultPriority = 5 // as in WireMock
 	s := &Stub{priority: defaultPriority}
 	if m.Priority != nil {

@@ -3,10 +3,13 @@ package wiremock
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
+	"math"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/holdfast-io/holdfast/core/files/yamlfile"
 )
 
 // value is any value in a file. Its numbers are of the type [json.Number], so that 100.0 does not become 100.
@@ -18,33 +21,35 @@ func (v *value) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// UnmarshalYAML implements [yaml.NodeUnmarshaler].
-func (v *value) UnmarshalYAML(node ast.Node) (err error) {
-	switch node := node.(type) {
-	case ast.MapNode:
+// UnmarshalYAML implements [yaml.Unmarshaler].
+func (v *value) UnmarshalYAML(node *yaml.Node) (err error) {
+	switch node.Kind {
+	case yaml.MappingNode:
 		var fields map[string]value
-		err = yaml.NodeToValue(node.(ast.Node), &fields)
+		err = yamlfile.Decode(node, &fields)
 		object := map[string]any{}
 		for name, field := range fields {
 			object[name] = field.content
 		}
 		v.content = object
-	case *ast.SequenceNode:
+	case yaml.SequenceNode:
 		var elements []value
-		err = yaml.NodeToValue(node, &elements)
+		err = yamlfile.Decode(node, &elements)
 		list := []any{}
 		for _, element := range elements {
 			list = append(list, element.content)
 		}
 		v.content = list
-	case *ast.IntegerNode, *ast.FloatNode:
-		text := node.GetToken().Value
-		if !json.Valid([]byte(text)) { // such as 0x10
-			text = textOf(node.(ast.ScalarNode).GetValue())
-		}
-		v.content = json.Number(text)
 	default:
-		err = yaml.NodeToValue(node, &v.content)
+		err = node.Decode(&v.content)
+		if node.Tag != "!!int" && node.Tag != "!!float" {
+			break
+		}
+		if json.Valid([]byte(node.Value)) {
+			v.content = json.Number(node.Value)
+		} else if text := textOf(v.content); text != "" { // such as 0x10
+			v.content = json.Number(text)
+		}
 	}
 	return err
 }
@@ -55,6 +60,16 @@ type integer int
 // UnmarshalJSON implements [json.Unmarshaler].
 func (n *integer) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(bytes.Trim(text, `"`), (*int)(n))
+}
+
+// UnmarshalYAML implements [yaml.Unmarshaler]. It drops a fraction, as WireMock does.
+func (n *integer) UnmarshalYAML(node *yaml.Node) error {
+	var number float64
+	if yamlfile.Decode(node, &number) != nil || !(math.Abs(number) < math.MaxInt64) {
+		return errors.New("expected a number")
+	}
+	*n = integer(number)
+	return nil
 }
 
 // ParseJSON returns the value of a text, with numbers of the type [json.Number], and whether the text is JSON.
