@@ -11,7 +11,7 @@ import (
 func Detect(head []byte) Format {
 	rest := head
 	for {
-		rest = bytes.TrimLeft(rest, " \t\r\n,\ufeff")
+		rest = bytes.TrimLeft(rest, " \t\r\n,")
 		if !bytes.HasPrefix(rest, []byte(";")) {
 			break
 		}

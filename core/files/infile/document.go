@@ -12,29 +12,8 @@ import (
 	"unicode/utf8"
 )
 
-// Document reads all of r as [Text] does, up to limit bytes. It rejects merge conflict markers.
-func Document(r io.Reader, limit int64) ([]byte, error) {
-	text, err := io.ReadAll(Text(r, limit))
-	if err != nil {
-		return nil, err
-	}
-	if at := conflict(text); at >= 0 {
-		return nil, &Problem{lineOf(text, at), "unresolved merge conflict: keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>"}
-	}
-	return text, nil
-}
-
-// conflict returns the offset of the first merge conflict marker, or -1.
-func conflict(text []byte) int {
-	const mark = "<<<<<<< "
-	if bytes.HasPrefix(text, []byte(mark)) {
-		return 0
-	}
-	if i := bytes.Index(text, []byte("\n"+mark)); i >= 0 {
-		return i + 1
-	}
-	return -1
-}
+// Document reads all of r as [Text] does, up to limit bytes.
+func Document(r io.Reader, limit int64) ([]byte, error) { return io.ReadAll(Text(r, limit)) }
 
 func lineOf(text []byte, at int) int { return 1 + bytes.Count(text[:at], []byte("\n")) }
 

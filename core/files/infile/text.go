@@ -1,10 +1,11 @@
 // Package infile reads user-supplied text files. It accepts byte-order marks, UTF-16, any line endings
-// and gzip. For a file that is not text, the error names its type and what to do.
+// and gzip.
 //
 // It is independent of file formats. The readers of scenarios, histories and baselines all use it.
 package infile
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"errors"
@@ -46,7 +47,7 @@ type Reader struct {
 // r incrementally, so r may be a stream. More than limit bytes of text are an error.
 func Text(r io.Reader, limit int64) *Reader { return &Reader{src: r, most: limit} }
 
-// Read implements [io.Reader]. The first error is final. Input that is not text causes a [*Problem].
+// Read implements [io.Reader]. The first error is final.
 func (t *Reader) Read(p []byte) (int, error) {
 	if !t.opened {
 		t.opened = true
@@ -115,62 +116,19 @@ func gzipError(err error) error {
 	return err
 }
 
-// marks are the byte-order marks. UTF-32 comes first, because its mark starts like that of UTF-16.
-var marks = []struct {
-	mark, name string
-	order      unicode.Endianness
-	wide       bool
-}{
-	{mark: "\xff\xfe\x00\x00", name: "UTF-32"},
-	{mark: "\x00\x00\xfe\xff", name: "UTF-32"},
-	{mark: "\xef\xbb\xbf", name: "UTF-8"},
-	{mark: "\xff\xfe", name: "UTF-16", order: unicode.LittleEndian, wide: true},
-	{mark: "\xfe\xff", name: "UTF-16", order: unicode.BigEndian, wide: true},
-}
-
-// open detects a file's compression and encoding, and returns a reader of its text in UTF-8.
+// open returns a reader of the text in src, in UTF-8.
 func open(src io.Reader) (io.Reader, error) {
-	head, src, err := begin(src)
-	if err != nil {
+	const gzipMark = "\x1f\x8b"
+	in := bufio.NewReader(src)
+	head, err := in.Peek(len(gzipMark))
+	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	if bytes.HasPrefix(head, []byte(gzipMark)) {
-		z, err := gzip.NewReader(src)
-		if err != nil {
-			return nil, gzipError(err)
-		}
-		if head, src, err = begin(z); err != nil {
+	src = in
+	if string(head) == gzipMark {
+		if src, err = gzip.NewReader(in); err != nil {
 			return nil, gzipError(err)
 		}
 	}
-	for _, m := range marks {
-		if !bytes.HasPrefix(head, []byte(m.mark)) {
-			continue
-		}
-		switch {
-		case m.wide:
-			// The decoder strips the mark and replaces unpaired surrogates.
-			return transform.NewReader(src, unicode.UTF16(m.order, unicode.ExpectBOM).NewDecoder()), nil
-		case m.name == "UTF-8":
-			_, err := io.CopyN(io.Discard, src, int64(len(m.mark)))
-			return src, err
-		}
-		return nil, &Problem{Says: "this is text in " + m.name + ": save it as UTF-8"}
-	}
-	if p := rejectNonText(head); p != nil {
-		return nil, p
-	}
-	return src, nil
-}
-
-// begin returns the first bytes of src, and a reader of all of src. It waits for only four bytes, the
-// longest mark, because a live history may not have more yet.
-func begin(src io.Reader) ([]byte, io.Reader, error) {
-	head := make([]byte, 1<<10)
-	n, err := io.ReadAtLeast(src, head, 4)
-	if err != nil && !errors.Is(err, io.EOF) && !(errors.Is(err, io.ErrUnexpectedEOF) && n > 0) {
-		return nil, nil, err
-	}
-	head = head[:n]
-	return head, io.MultiReader(bytes.NewReader(head), src), nil
+	return transform.NewReader(src, unicode.BOMOverride(transform.Nop)), nil
 }

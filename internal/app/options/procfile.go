@@ -35,12 +35,9 @@ func NeedsBash(command string) bool {
 	return bashSyntax.MatchString(singleQuoted.ReplaceAllString(command, "''"))
 }
 
-// ParseProcfile reads lines of the form "NAME: COMMAND". Its errors quote no command, which may have a secret.
+// ParseProcfile reads lines of the form "NAME: COMMAND", as package infile returns them. Its errors quote no command,
+// which may have a secret.
 func ParseProcfile(text, dir string) (Procfile, error) {
-	if strings.ContainsRune(text, 0) {
-		return Procfile{}, errors.New("it is no text in UTF-8: save it in that encoding")
-	}
-	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(text, "\ufeff"))
 	file, lineOf := Procfile{Programs: map[string]Program{}}, map[string]int{}
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)

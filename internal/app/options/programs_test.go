@@ -1,24 +1,31 @@
 package options
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
+	"github.com/holdfast-io/holdfast/internal/testkit/saved"
 )
 
 func TestParseProcfile(t *testing.T) {
 	const want = "map[web:{[sh -c serve --at a:1 # all] <nil> map[] shop} x_1:{[sh -c work] <nil> map[] shop}] migrate"
 	for name, text := range map[string]string{
-		"plain":       "web: serve --at a:1 # all\nrelease: migrate\nx_1: work\n",
-		"Windows":     "\ufeffweb: serve --at a:1 # all\r\nrelease: migrate\r\nx_1: work",
-		"with a gap":  "# web: old\n\n  web:serve --at a:1 # all  \n\t\nrelease :\tmigrate\nx_1: work\n\n",
-		"classic Mac": "web: serve --at a:1 # all\rrelease: migrate\rx_1: work\r",
+		"plain":      "web: serve --at a:1 # all\nrelease: migrate\nx_1: work\n",
+		"with a gap": "# web: old\n\n  web:serve --at a:1 # all  \n\t\nrelease :\tmigrate\nx_1: work\n\n",
 	} {
-		file, err := ParseProcfile(text, "shop")
-		if got := fmt.Sprint(file.Programs, " ", file.Release); err != nil || got != want {
-			t.Errorf("%s: got %s, %v", name, got, err)
+		for way, data := range saved.Variants(text) {
+			data, err := infile.Document(bytes.NewReader(data), 1<<10)
+			if err != nil {
+				t.Fatal(err)
+			}
+			file, err := ParseProcfile(string(data), "shop")
+			if got := fmt.Sprint(file.Programs, " ", file.Release); err != nil || got != want {
+				t.Errorf("%s, %s: got %s, %v", name, way, got, err)
+			}
 		}
 	}
 	for text, want := range map[string]string{
@@ -27,7 +34,6 @@ func TestParseProcfile(t *testing.T) {
 		"web:  \n":                         "line 1: the program web has no command",
 		"web: a\r\n\r\nweb: b":             "line 3: the program web is already on line 1",
 		"# nothing\nrelease: a":            "it has no program",
-		"\xff\xfew\x00e\x00":               "UTF-8",
 	} {
 		_, err := ParseProcfile(text, "")
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cr3t") {

@@ -59,6 +59,8 @@ var tableCases = []readCase{
 	{"units in the cells", "# observed 1h\n12 ms\n\n14s\n", hourOfTwo},
 	{"no header", "2026-03-01T10:00:00Z,14s\n2026-03-01T11:00:00Z,1s\n", hourOfTwo},
 	{"concatenated measurements", "at_s,stall_ms\n5,14000\n# observed 30m\nat_s,stall_ms\n1,6\n# observed 30m\n", hourOfTwo},
+	{"concatenated with byte-order marks",
+		"at_s,stall_ms\n5,14000\n# observed 30m\n\ufeffat_s,stall_ms\n1,6\n# observed 30m\n", hourOfTwo},
 	{"no pauses", "# observed 30d\nat_s,stall_ms\n", "0 in 720h0m0s, longest 0s"},
 	{"no unit", "12ms\n13\n14\n", `error: line 2: "13" has no unit`},
 	{"wrong unit", "pause_s\n1e9\n", "error: line 2: a duration of 1e+09 s"},
