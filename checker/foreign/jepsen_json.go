@@ -36,7 +36,7 @@ func isJepsenJSON(head []byte) bool {
 
 // readJSON reads a history that was converted from EDN, with strings for keywords.
 func (j *jepsen) readJSON() error {
-	return jsonText{j.source}.each(func(v value, line int) error {
+	return j.eachJSON(func(v value, line int) error {
 		if v.kind != dict {
 			return j.errorAt(line, "a history entry must be a map, not %s", v)
 		}

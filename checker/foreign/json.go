@@ -1,228 +1,169 @@
 package foreign
 
 import (
-	"encoding/json"
+	"bytes"
+	"cmp"
+	"encoding/json/jsontext"
+	"errors"
+	"fmt"
+	"io"
 	"strconv"
 )
 
-// jsonText reads JSON into the same values as EDN.
-type jsonText struct{ *source }
-
-func (j jsonText) space() {
-	for b, ok := j.peek(); ok && (b == ' ' || b == '\n' || b == '\t' || b == '\r'); b, ok = j.peek() {
-		j.skip()
-	}
+// jsonReader reads JSON into the same values as EDN.
+type jsonReader struct {
+	*source
+	decoder *jsontext.Decoder
+	// delivered and newlines count what the decoder has received, and consumed is the end of its last token.
+	delivered, consumed int64
+	newlines            int
 }
 
-// next skips space and returns the next byte without consuming it. End of input is an error.
-func (j jsonText) next() (byte, error) {
-	j.space()
-	b, ok := j.peek()
-	if !ok {
-		return 0, j.errorf("the file ends in the middle of a value")
-	}
-	return b, nil
-}
-
-// pass consumes the expected byte.
-func (j jsonText) pass(want byte) error {
-	b, err := j.next()
-	if err != nil {
-		return err
-	}
-	if b != want {
-		return j.errorf("expected %q, got %q", want, b)
-	}
-	j.skip()
-	return nil
-}
-
-// each calls visit for every value of a JSON array or of a sequence such as JSON Lines.
-func (j jsonText) each(visit func(v value, line int) error) error {
-	j.space()
-	opened := j.line
-	b, _ := j.peek()
-	inList := b == '['
+// eachJSON calls visit for every value of a JSON array or of a sequence such as JSON Lines.
+func (s *source) eachJSON(visit func(v value, line int) error) error {
+	j := &jsonReader{source: s}
+	j.decoder = jsontext.NewDecoder(j, jsontext.AllowInvalidUTF8(true))
+	inList := j.decoder.PeekKind() == '['
 	if inList {
-		j.skip()
-	}
-	for first := true; ; first = false {
-		j.space()
-		b, ok := j.peek()
-		switch {
-		case !ok && inList:
-			return j.errorf("unexpected end of file: missing ']' for the bracket opened in line %d", opened)
-		case !ok:
-			return nil
-		case inList && b == ']':
-			j.skip()
-			j.space()
-			if b, ok := j.peek(); ok {
-				return j.errorf("unexpected %q after the end of the operations", b)
-			}
-			return nil
-		case inList && !first:
-			if err := j.pass(','); err != nil {
-				return err
-			}
-			j.space()
+		if _, err := j.next(); err != nil {
+			return j.explain(err)
 		}
+	}
+	for !inList || j.decoder.PeekKind() != ']' {
+		v, err := j.next()
+		if err != nil {
+			return j.explain(err)
+		}
+		j.updateLine(j.consumed)
 		line, err := j.entryLine()
 		if err != nil {
 			return err
 		}
-		v, err := j.value(entryDepth)
-		if err != nil {
-			return err
+		if err := j.readItems(&v, entryDepth); err != nil {
+			return j.explain(err)
 		}
 		if err := visit(v, line); err != nil {
 			return err
 		}
 	}
+	_, err := j.next() // the closing bracket
+	if err == nil {
+		if _, err = j.next(); err == nil {
+			err = errors.New("unexpected value after the end of the operations")
+		}
+	}
+	return j.explain(err)
 }
 
-func (j jsonText) value(depth int) (value, error) {
-	if depth > maxDepth {
-		return value{}, j.errorf("values are nested more than %d deep", maxDepth)
+// Read feeds the decoder, which counts no lines and has no limit on a token.
+func (j *jsonReader) Read(p []byte) (int, error) {
+	const chunk = 4 << 10 // so that updateLine has little to search
+	if j.delivered-j.consumed > maxToken {
+		return 0, fmt.Errorf("a string or symbol is longer than %d bytes", maxToken)
 	}
-	b, err := j.next()
-	if err != nil {
-		return value{}, err
+	n, err := j.r.Read(p[:min(len(p), chunk)])
+	j.delivered += int64(n)
+	j.newlines += bytes.Count(p[:n], []byte("\n"))
+	return n, err
+}
+
+// updateLine sets the current line to that of an offset at or after the end of the last token.
+func (j *jsonReader) updateLine(offset int64) {
+	unread := j.decoder.UnreadBuffer()
+	unread = unread[len(unread)-min(len(unread), int(j.delivered-offset)):]
+	j.line = 1 + j.newlines - bytes.Count(unread, []byte("\n"))
+}
+
+// explain adds the line to an error. It returns nil for the end of the input between two entries.
+func (j *jsonReader) explain(err error) error {
+	if errors.Is(err, io.EOF) {
+		return nil
 	}
+	offset := j.consumed
+	if unfinished := bytes.TrimLeft(j.decoder.UnreadBuffer(), ",: \t\n"); len(unfinished) > 0 {
+		offset = j.delivered - int64(len(unfinished))
+	}
+	j.updateLine(offset)
+	syntax, isSyntax := errors.AsType[*jsontext.SyntacticError](err)
 	switch {
-	case b == '{':
-		return j.items(depth, dict, '}')
-	case b == '[':
-		return j.items(depth, list, ']')
-	case b == '"':
-		return j.quoted()
-	case b == '-' || b >= '0' && b <= '9' || b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z':
-		return j.bare()
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return j.errorf("the file ends in the middle of a value")
+	case !isSyntax:
+		return j.errorf("%v", cmp.Or(errors.Unwrap(err), err)) // the decoder wraps an error of Read
 	}
-	return value{}, j.errorf("expected a value, got %q", b)
+	j.updateLine(syntax.ByteOffset)
+	if errors.Is(err, jsontext.ErrDuplicateName) {
+		return j.errorf("the key %.40q appears twice in an object", syntax.JSONPointer.LastToken())
+	}
+	return j.errorf("%v", syntax.Err)
 }
 
-func (j jsonText) items(depth int, k kind, closing byte) (value, error) {
-	v := value{kind: k, items: j.itemBuffer(depth)}
-	opened := j.line
-	var seen keys
-	j.skip()
-	if b, err := j.next(); err != nil || b == closing {
-		if err == nil {
-			j.skip()
+// next reads a scalar or a bracket. An opening bracket gives an empty list or map.
+func (j *jsonReader) next() (v value, err error) {
+	var raw jsontext.Value
+	switch j.decoder.PeekKind() {
+	case '[':
+		v.kind = list
+		_, err = j.decoder.ReadToken()
+	case '{':
+		v.kind = dict
+		_, err = j.decoder.ReadToken()
+	case ']', '}':
+		_, err = j.decoder.ReadToken()
+	default:
+		if raw, err = j.decoder.ReadValue(); err == nil {
+			v = j.scalar(raw)
 		}
-		return v, err
 	}
-	for {
+	j.consumed = j.decoder.InputOffset()
+	return v, err
+}
+
+func (j *jsonReader) scalar(raw jsontext.Value) value {
+	switch raw.Kind() {
+	case 'n':
+		return value{}
+	case 'f':
+		return value{kind: booleanKind}
+	case 't':
+		return value{kind: booleanKind, n: 1}
+	case '"':
+		// Unquoting replaces invalid UTF-8, which could give two locks one name, so do it only for escapes.
+		content := raw[1 : len(raw)-1]
+		if bytes.IndexByte(content, '\\') >= 0 {
+			content, _ = jsontext.AppendUnquote(nil, raw) // the decoder has validated it
+		}
+		return value{kind: text, text: j.word(content)}
+	}
+	if n, err := strconv.ParseInt(string(raw), 10, 64); err == nil {
+		return value{kind: integerKind, n: n}
+	}
+	return value{kind: number, text: string(raw)}
+}
+
+// readItems reads the rest of a list or map that has just been opened. A scalar is already complete.
+func (j *jsonReader) readItems(v *value, depth int) error {
+	if depth > maxDepth {
+		return fmt.Errorf("values are nested more than %d deep", maxDepth)
+	}
+	if v.kind != list && v.kind != dict {
+		return nil
+	}
+	v.items = j.itemBuffer(depth)
+	for k := j.decoder.PeekKind(); k != ']' && k != '}'; k = j.decoder.PeekKind() {
 		if len(v.items) >= maxItems {
-			return v, j.errorf("the list that begins in line %d has more than %d items", opened, maxItems)
+			return fmt.Errorf("a list has more than %d items", maxItems)
 		}
-		if k == dict {
-			key, err := j.key()
-			if err != nil {
-				return v, err
-			}
-			v.items = append(v.items, key)
-			if seen.isDuplicate(v.items, false) {
-				return v, j.errorf("the key %s appears twice in the object that begins in line %d", key, opened)
-			}
+		item, err := j.next()
+		if err == nil {
+			err = j.readItems(&item, depth+1)
 		}
-		item, err := j.value(depth + 1)
 		if err != nil {
-			return v, err
+			return err
 		}
 		v.items = append(v.items, item)
-		j.rememberEntry(depth, v.items)
-		b, err := j.next()
-		switch {
-		case err != nil:
-			return v, err
-		case b == closing:
-			j.skip()
-			return v, nil
-		case b != ',':
-			return v, j.errorf("expected %q or a comma, got %q", closing, b)
-		}
-		j.skip()
 	}
-}
-
-// key reads an object key and the colon after it.
-func (j jsonText) key() (value, error) {
-	b, err := j.next()
-	if err != nil {
-		return value{}, err
-	}
-	if b != '"' {
-		return value{}, j.errorf("expected an object key, got %q", b)
-	}
-	key, err := j.quoted()
-	if err != nil {
-		return value{}, err
-	}
-	return key, j.pass(':')
-}
-
-func (j jsonText) quoted() (value, error) {
-	opened, escaped := j.line, false
-	j.skip()
-	j.token = append(j.token[:0], '"')
-	for {
-		b, ok := j.peek()
-		if !ok {
-			return value{}, j.errorAt(opened, "a string that begins here is not closed")
-		}
-		if b < ' ' {
-			return value{}, j.errorf("a string contains the control character %q", b)
-		}
-		j.skip()
-		if b == '"' {
-			break
-		}
-		if err := j.add(b); err != nil {
-			return value{}, err
-		}
-		if b != '\\' {
-			continue
-		}
-		escaped = true
-		if b, ok = j.peek(); ok && b >= ' ' {
-			j.skip()
-			if err := j.add(b); err != nil {
-				return value{}, err
-			}
-		}
-	}
-	if escaped {
-		var plain string
-		if err := json.Unmarshal(append(j.token, '"'), &plain); err != nil {
-			return value{}, j.errorAt(opened, "a string has an invalid JSON escape")
-		}
-		return value{kind: text, text: plain}, nil
-	}
-	return value{kind: text, text: j.word(j.token[1:])}, nil
-}
-
-// bare reads a number, true, false or null.
-func (j jsonText) bare() (value, error) {
-	j.token = j.token[:0]
-	for b, ok := j.peek(); ok && (b == '-' || b == '+' || b == '.' || b >= '0' && b <= '9' || b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z'); b, ok = j.peek() {
-		if err := j.add(b); err != nil {
-			return value{}, err
-		}
-		j.skip()
-	}
-	switch t := j.word(j.token); {
-	case t == "null":
-		return value{}, nil
-	case t == "true", t == "false":
-		return value{kind: booleanKind, n: map[bool]int64{true: 1}[t == "true"]}, nil
-	case !json.Valid(j.token):
-		return value{}, j.errorf("%.20q is not a valid value", t)
-	default:
-		if n, err := strconv.ParseInt(t, 10, 64); err == nil {
-			return value{kind: integerKind, n: n}, nil
-		}
-		return value{kind: number, text: t}, nil
-	}
+	j.rememberEntry(depth, v.items)
+	_, err := j.next()
+	return err
 }

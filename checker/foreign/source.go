@@ -4,9 +4,9 @@
 // Input that is not a lock history is rejected with the line and the reason, because
 // skipping an entry could hide a violation.
 //
-// The parsers are our own (edn.go and json.go over source.go): errors must name the line,
-// and reading a million calls should not take longer than checking them. The EDN library
-// for Go reports no lines and takes 40 microseconds per map.
+// The EDN parser is our own: errors must name the line, and reading a million calls should not
+// take longer than checking them. The EDN library for Go reports no lines and takes 40
+// microseconds per map.
 package foreign
 
 import (
