@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"strings"
+
+	"github.com/zeebo/xxh3"
 )
 
 // These are the commands of Redis 8 and Valkey 9 that compare a string before they change it.
@@ -32,7 +34,7 @@ func (c condition) holds(value string) (ok bool, problem string) {
 	return strings.EqualFold(digestOf(value), c.operand) == c.wantsEqual(), ""
 }
 
-func digestOf(value string) string { return fmt.Sprintf("%016x", xxh3(value)) }
+func digestOf(value string) string { return fmt.Sprintf("%016x", xxh3.HashString(value)) }
 
 // allowsSet reports whether the condition of a SET holds. If not, it completes the reply.
 func (n *node) allowsSet(peer *replyWriter, key string, o setOptions) bool {
