@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/hbollon/go-edlib"
 )
 
 // Nearest returns the candidate closest to word, or "" if none is close. It allows an edit
@@ -12,7 +14,8 @@ import (
 func Nearest(word string, among []string) string {
 	best, least := "", max(2, len([]rune(word))/3)+1
 	for _, candidate := range among {
-		d := distance(strings.ToLower(word), strings.ToLower(candidate))
+		// This distance counts a swap of adjacent letters, the most common typo, as one edit.
+		d := edlib.OSADamerauLevenshteinDistance(strings.ToLower(word), strings.ToLower(candidate))
 		// A word that shares no letter with a short one is not near it, even
 		// when two edits lead there.
 		if d < least && d < len([]rune(candidate)) {
@@ -20,33 +23,6 @@ func Nearest(word string, among []string) string {
 		}
 	}
 	return best
-}
-
-// distance returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions,
-// replacements and swaps of adjacent letters. Swaps are the most common typo.
-func distance(a, b string) int {
-	x, y := []rune(a), []rune(b)
-	rows := make([][]int, len(x)+1)
-	for i := range rows {
-		rows[i] = make([]int, len(y)+1)
-		rows[i][0] = i
-	}
-	for j := range rows[0] {
-		rows[0][j] = j
-	}
-	for i := 1; i <= len(x); i++ {
-		for j := 1; j <= len(y); j++ {
-			replace := rows[i-1][j-1]
-			if x[i-1] != y[j-1] {
-				replace++
-			}
-			rows[i][j] = min(rows[i-1][j]+1, rows[i][j-1]+1, replace)
-			if i > 1 && j > 1 && x[i-1] == y[j-2] && x[i-2] == y[j-1] {
-				rows[i][j] = min(rows[i][j], rows[i-2][j-2]+1)
-			}
-		}
-	}
-	return rows[len(x)][len(y)]
 }
 
 // didYouMean returns the end of a message about an invalid word: a suggestion, or all valid words if

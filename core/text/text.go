@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // Count returns n and a noun with a regular plural: "1 run", "2 runs".
@@ -45,9 +46,12 @@ func Duration(d time.Duration) string {
 }
 
 // Clip shortens s to at most limit runes, the last of which is then an ellipsis. The limit must be positive.
-func Clip(s string, limit int) string {
-	if r := []rune(s); len(r) > limit {
-		return string(r[:limit-1]) + "\u2026"
+func Clip(s string, limit int) string { return ClipWith(s, limit, "\u2026") }
+
+// ClipWith is like [Clip] with another ellipsis, which must not be longer than the limit.
+func ClipWith(s string, limit int, ellipsis string) string {
+	if utf8.RuneCountInString(s) <= limit {
+		return s
 	}
-	return s
+	return fmt.Sprintf("%.*s%s", limit-utf8.RuneCountInString(ellipsis), s, ellipsis)
 }

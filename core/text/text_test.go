@@ -13,6 +13,7 @@ func TestPhrases(t *testing.T) {
 		{Times(2), " (2 times)"},
 		{Clip("äöü", 3), "äöü"},
 		{Clip("äöüß", 3), "äö\u2026"},
+		{ClipWith("abcde", 4, ".."), "ab.."},
 	} {
 		if c.got != c.want {
 			t.Errorf("row %d: got %q, want %q", i, c.got, c.want)

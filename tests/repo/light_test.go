@@ -23,8 +23,8 @@ var (
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
-	light(t, ".", 148, 12, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 240, 23, containerModules)
+	light(t, ".", 149, 14, slices.Concat(plotModules, containerModules))
+	light(t, "./cli", 246, 26, containerModules)
 }
 
 func light(t *testing.T, pkg string, mostPackages, mostModules int, forbidden []string) {

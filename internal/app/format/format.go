@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/core/text"
 )
 
 // RequestLength is the length to which a report shortens a request, a line or a key.
@@ -49,11 +51,7 @@ func Tokens(text string) []string { return randomToken.FindAllString(text, -1) }
 // ShortenTokens keeps only the beginning of each random token.
 func ShortenTokens(text string) string { return randomToken.ReplaceAllString(text, "$1..") }
 
-// Shorten shortens the tokens in a text, and then cuts the text to a length.
-func Shorten(text string, length int) string {
-	runes := []rune(ShortenTokens(text))
-	if len(runes) > length {
-		return string(runes[:length-2]) + ".."
-	}
-	return string(runes)
+// Shorten shortens the tokens in s, and then cuts s to a length.
+func Shorten(s string, length int) string {
+	return text.ClipWith(ShortenTokens(s), length, "..")
 }

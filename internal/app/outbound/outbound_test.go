@@ -116,6 +116,10 @@ func TestCalls(t *testing.T) {
 			mailServer, "HELO a\r\nRCPT TO:<b>\r\nDATA\r\nSubject: =?Windows-1252?Q?7_=80?=\r\nThanks\r\n.\r\n",
 			"MAIL b Subject: 7 €", "250 Queued",
 		},
+		"a Japanese subject": {
+			mailServer, "HELO a\r\nRCPT TO:<b>\r\nDATA\r\nSubject: =?ISO-2022-JP?B?GyRCQ21KOBsoQg==?=\r\n\r\n.\r\n",
+			"MAIL b Subject: \u6ce8\u6587", "250 Queued",
+		},
 		"a repetition": {
 			web, post("/charges", "7") + post("/charges", "7"), charged + "; " + charged, "ch_2",
 		},

@@ -3,14 +3,13 @@ package outbound
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"io"
 	"mime"
 	"net/textproto"
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/htmlindex"
 )
 
 // mailSession is the state of an SMTP connection; see RFC 5321. The server accepts every login and every mail.
@@ -122,13 +121,10 @@ func subjectOf(data []byte) string {
 	return subject
 }
 
-// decodeCharset knows the character sets with one byte for each character. The others need a megabyte of tables.
 func decodeCharset(name string, text io.Reader) (io.Reader, error) {
-	normalize := strings.NewReplacer(" ", "", "-", "", "_", "", "cp125", "windows125").Replace
-	for _, encoding := range charmap.All {
-		if c, ok := encoding.(*charmap.Charmap); ok && strings.EqualFold(normalize(c.String()), normalize(name)) {
-			return c.NewDecoder().Reader(text), nil
-		}
+	encoding, err := htmlindex.Get(name)
+	if err != nil {
+		return nil, err
 	}
-	return nil, errors.ErrUnsupported
+	return encoding.NewDecoder().Reader(text), nil
 }
