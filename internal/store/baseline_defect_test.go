@@ -25,7 +25,7 @@ func TestADefectInABaselineMustBeComplete(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "known.json")
 		entry := `{"lock": "l", "check": "c", "kind": "k", ` + fields + `}`
-		text := `{"schema": "` + BaselineSchema + `", "findings": [` + entry + `]}`
+		text := `{"schema": "` + judge.BaselineSchema + `", "findings": [` + entry + `]}`
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

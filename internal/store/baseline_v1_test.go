@@ -97,7 +97,7 @@ func inShard(t *testing.T, entries []judge.Finding, isOld bool) []judge.Finding 
 	}
 	document := text.String()
 	if isOld {
-		document = strings.Replace(document, `"schema": "`+BaselineSchema+`",`, "", 1)
+		document = strings.Replace(document, `"schema": "`+judge.BaselineSchema+`",`, "", 1)
 	}
 	read, err := reports.ReadGate(strings.NewReader(document))
 	if err != nil {
