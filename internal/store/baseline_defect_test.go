@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/checker/judge"
 )
 
 func TestADefectInABaselineMustBeComplete(t *testing.T) {

@@ -9,18 +9,18 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 )
 
-// Claim is a guarantee that a lock's author documents, with the scenarios that test it.
-type Claim struct {
+// Guarantee is a property that a lock's author documents, with the scenarios that test it.
+type Guarantee struct {
 	Lock string `json:"lock"`
-	// Claim is the property: "tolerance of GC pauses".
-	Claim string `json:"claim"`
+	// Property is what is guaranteed: "tolerance of GC pauses".
+	Property string `json:"claim"`
 	// Promise is the author's own wording, such as "high", "no" or "with Lua".
 	Promise string `json:"promise"`
-	// Scenarios test the claim. Any one of them can refute it.
+	// Scenarios test the guarantee. Any one of them can refute it.
 	Scenarios []string `json:"scenarios"`
 }
 
-// The results of testing a claim.
+// The results of testing a guarantee.
 const (
 	Refuted   = "refuted"    // promised, and a scenario broke it
 	Confirmed = "confirmed"  // a weakness was admitted, and a scenario showed it
@@ -28,9 +28,9 @@ const (
 	NotTested = "not tested" // no scenario ran to a verdict
 )
 
-// Measured is a claim with its test result.
+// Measured is a guarantee with its test result.
 type Measured struct {
-	Claim
+	Guarantee
 	// Truth is refuted, confirmed, held or not tested.
 	Truth string `json:"truth"`
 	// Finding describes the result, such as "refuted by kleppmann-gc-pause (overrun)".
@@ -42,14 +42,14 @@ type Measured struct {
 var admitted = []string{"no", "none", "not", "never", "low", "poor", "optional"}
 
 // admits reports whether the promise admits a weakness.
-func (c Claim) admits() bool {
+func (c Guarantee) admits() bool {
 	words := strings.FieldsFunc(strings.ToLower(c.Promise), func(r rune) bool { return r < 'a' || r > 'z' })
 	return len(words) > 0 && slices.Contains(admitted, words[0])
 }
 
-// measure tests a claim against the runs. Any violation in one of its scenarios counts, even an
+// measure tests a guarantee against the runs. Any violation in one of its scenarios counts, even an
 // expected one.
-func measure(c Claim, runs []judge.Run) Measured {
+func measure(c Guarantee, runs []judge.Run) Measured {
 	var bad, good, open []string
 	for _, name := range c.Scenarios {
 		of := slices.DeleteFunc(slices.Clone(runs), func(r judge.Run) bool { return r.Scenario != name || r.Lock != c.Lock })
@@ -63,7 +63,7 @@ func measure(c Claim, runs []judge.Run) Measured {
 			good = append(good, name)
 		}
 	}
-	m := Measured{Claim: c, Truth: NotTested}
+	m := Measured{Guarantee: c, Truth: NotTested}
 	if m.Scenarios == nil {
 		m.Scenarios = []string{}
 	}
@@ -86,7 +86,7 @@ func measure(c Claim, runs []judge.Run) Measured {
 }
 
 // holdersAbandoned reports whether every holder in a run gave up before writing because its lease
-// had ended. Such a run neither refutes nor supports a claim: it is how a lock without renewal
+// had ended. Such a run neither refutes nor supports a guarantee: it is how a lock without renewal
 // passes slow-work.
 func holdersAbandoned(r judge.Run) bool {
 	return slices.ContainsFunc(r.Checks, func(c checker.Result) bool { return c.Figures[checker.GaveUp] > 0 })

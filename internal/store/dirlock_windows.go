@@ -29,7 +29,7 @@ func lockDir(dir string) (release func(), err error) {
 	}
 	h, err := syscall.CreateFile(name, syscall.GENERIC_WRITE, 0, nil, syscall.OPEN_ALWAYS, syscall.FILE_ATTRIBUTE_NORMAL|deleteOnClose, 0)
 	if errors.Is(err, inUse) || errors.Is(err, syscall.ERROR_ACCESS_DENIED) { // or it is just being deleted
-		return nil, ErrClaimed
+		return nil, ErrLocked
 	}
 	if err != nil {
 		return nil, err

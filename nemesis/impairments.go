@@ -10,14 +10,14 @@ import (
 	"github.com/holdfast-io/holdfast/core/cluster"
 )
 
-// claims has what the active faults of a run ask of each target. A fault never changes a lasting
-// state itself: it adds a claim, and the world is given the change of the combination.
+// impairments has what the active faults of a run ask of each target. A fault never changes a lasting
+// state itself: it adds an impairment, and the world is given the change of the combination.
 //
 //	kill n1 (keep)   |-----------|
 //	kill n1 (lose)         |-----------|
 //	stall n1                  |--------------|
 //	the world        kill              restart empty and stall, then unstall
-type claims struct {
+type impairments struct {
 	// mu is never held during a call to the world, which may record an event that triggers a fault.
 	mu      sync.Mutex
 	targets map[subject]*target
@@ -27,7 +27,7 @@ type claims struct {
 	migrating atomic.Bool
 }
 
-func newClaims() *claims { return &claims{targets: map[subject]*target{}} }
+func newImpairments() *impairments { return &impairments{targets: map[subject]*target{}} }
 
 // subject identifies a target: a server or a client by its name, or a link.
 type subject struct {
@@ -35,16 +35,16 @@ type subject struct {
 	link cluster.Link
 }
 
-// target is a server, a client or a link on which faults have had claims.
+// target is a server, a client or a link on which faults have had impairments.
 type target struct {
 	subject
-	active []*claim // oldest first
-	given  state    // what the world has been given
+	active []*impairment // oldest first
+	given  state         // what the world has been given
 	// turn serializes the operations of a real world, which take time.
 	turn sync.Mutex
 }
 
-func (c *claims) target(of subject) *target {
+func (c *impairments) target(of subject) *target {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.targets[of]
@@ -56,7 +56,7 @@ func (c *claims) target(of subject) *target {
 }
 
 // stateOf returns what the world has been given for a target.
-func (c *claims) stateOf(of subject) state {
+func (c *impairments) stateOf(of subject) state {
 	t := c.target(of)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -64,17 +64,17 @@ func (c *claims) stateOf(of subject) state {
 }
 
 // exited notes that a client has ended, whatever the cause.
-func (c *claims) exited(client string) {
+func (c *impairments) exited(client string) {
 	t := c.target(subject{name: client})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t.given.crashed = true
 }
 
-// withClaims returns the scene with claims of its own if no driver has made it.
-func (s Scene) withClaims() Scene {
-	if s.claims == nil {
-		s.claims = newClaims()
+// withImpairments returns the scene with impairments of its own if no driver has made it.
+func (s Scene) withImpairments() Scene {
+	if s.impairments == nil {
+		s.impairments = newImpairments()
 	}
 	return s
 }
@@ -92,7 +92,7 @@ func (s Scene) exclusively(mu *sync.Mutex) (unlock func()) {
 
 // inspect returns the state of a server or a client, which no other fault changes until done is called.
 func (s Scene) inspect(name string) (now state, done func()) {
-	c := s.withClaims().claims
+	c := s.withImpairments().impairments
 	done = s.exclusively(&c.target(subject{name: name}).turn)
 	return c.stateOf(subject{name: name}), done
 }
@@ -107,13 +107,13 @@ func (s Scene) stateOf(name string) state {
 // healFunc ends a fault, or a part of one.
 type healFunc = func(context.Context) error
 
-// claim adds a claim on a target. If the world refuses the change, the claim is withdrawn.
-func (s Scene) claim(ctx context.Context, on subject, asked claim) (healFunc, error) {
-	s = s.withClaims()
-	t, mine := s.claims.target(on), &asked
+// impair adds an impairment on a target. If the world refuses the change, the impairment is withdrawn.
+func (s Scene) impair(ctx context.Context, on subject, asked impairment) (healFunc, error) {
+	s = s.withImpairments()
+	t, mine := s.impairments.target(on), &asked
 	release := func(ctx context.Context) error {
 		return s.update(ctx, t, func() {
-			t.active = slices.DeleteFunc(t.active, func(c *claim) bool { return c == mine })
+			t.active = slices.DeleteFunc(t.active, func(c *impairment) bool { return c == mine })
 		})
 	}
 	if err := s.update(ctx, t, func() { t.active = append(t.active, mine) }); err != nil {
@@ -122,8 +122,8 @@ func (s Scene) claim(ctx context.Context, on subject, asked claim) (healFunc, er
 	return release, nil
 }
 
-// claimAll adds the same claim on every target, or on none.
-func (s Scene) claimAll(ctx context.Context, on []subject, asked claim) (healFunc, error) {
+// impairAll adds the same impairment on every target, or on none.
+func (s Scene) impairAll(ctx context.Context, on []subject, asked impairment) (healFunc, error) {
 	var releases []healFunc
 	heal := func(ctx context.Context) error {
 		var errs []error
@@ -133,7 +133,7 @@ func (s Scene) claimAll(ctx context.Context, on []subject, asked claim) (healFun
 		return errors.Join(errs...)
 	}
 	for _, one := range on {
-		release, err := s.claim(ctx, one, asked)
+		release, err := s.impair(ctx, one, asked)
 		if err != nil {
 			return nil, afterUndo(err, heal(ctx))
 		}
@@ -159,10 +159,10 @@ func unskippable(err error) error {
 	return err
 }
 
-// update edits the claims on a target, and changes the world until it has their combination.
+// update edits the impairments on a target, and changes the world until it has their combination.
 func (s Scene) update(ctx context.Context, t *target, edit func()) error {
 	defer s.exclusively(&t.turn)()
-	mu := &s.claims.mu
+	mu := &s.impairments.mu
 	mu.Lock()
 	defer mu.Unlock()
 	edit()

@@ -16,7 +16,7 @@ func lockDir(dir string) (release func(), err error) {
 	}
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		if errors.Is(err, syscall.EWOULDBLOCK) {
-			err = ErrClaimed
+			err = ErrLocked
 		}
 		return nil, errors.Join(err, f.Close())
 	}
