@@ -4,7 +4,7 @@ import (
 	"container/heap"
 )
 
-// countRemaining finishes a sweep that has reached maxPairs. It counts the remaining overlaps
+// countRemaining finishes a scan that has reached maxPairs. It counts the remaining overlaps
 // without forming the pairs, and classifies one pair per grant: the one with the active holder
 // whose guaranteed lease ends last. If that pair's guarantees do not overlap, no other's do:
 //

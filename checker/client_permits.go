@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/facts"
 )
 
-// sweepPermits finds more holders than permits. As for a mutex, the lock is broken if more
+// scanPermits finds more holders than permits. As for a mutex, the lock is broken if more
 // guaranteed leases overlap than there are permits; otherwise a holder outlived its lease (overrun).
 //
 //	2 permits
@@ -18,7 +18,7 @@ import (
 //	3.1  c3 is granted one: broken, since three are guaranteed at 3.1
 //	10   or else: c1 is paused, and its permit is swept, rightly
 //	10.1 c3 is granted one while c1 believes: overrun, by c1
-func (o *overlaps) sweepPermits(held []*facts.Acquisition, permits int) {
+func (o *overlaps) scanPermits(held []*facts.Acquisition, permits int) {
 	var active []span
 	for _, s := range o.facts.beliefs(held) {
 		active = slices.DeleteFunc(active, func(earlier span) bool { return earlier.To <= s.From })

@@ -25,7 +25,7 @@ func unexplained(f *facts.Facts) *Evidence {
 	if a, b := overlappingHolds(f, isSplit); a != nil && f.Had(^trace.Delayed) {
 		return withConflict(f, f.LastFault().Event, describeOverlap(a, b))
 	}
-	if s := f.DelayedSweep(); s != nil {
+	if s := f.DelayedReclaim(); s != nil {
 		read, write := &f.Events[s.Read], &f.Events[s.Write]
 		evidence := at(s.Write,
 			"w%d looked for abandoned claims at %.3fs%s, and acted on what it had found at %.3fs%s.",

@@ -158,7 +158,7 @@ func (l *claimLearner) addEpisodes(t *trace.Trace, changes []*change) {
 		i := slices.IndexFunc(others, func(x *episode) bool { return x.first.Worker == c.Worker })
 		if i >= 0 {
 			own := others[i]
-			// A request does not continue what a server has begun by itself, as in a sweep for expired reservations.
+			// A request does not continue what a server has begun by itself, as in a reclaim for expired reservations.
 			isOtherActivity := isHandling(c) && !isHandling(own.first)
 			if !isOtherActivity && !l.startsAnew(own, c) && own.add(c) {
 				continue

@@ -13,8 +13,8 @@ import (
 func TestClaims(t *testing.T) {
 	textcase.Check(t, "testdata/claims", textcase.Views{
 		"claims": storeViews["claims"], "refusals": storeViews["refusals"], "leases": showLeases,
-		"loss": showProofsOfLoss, "takeover": showTakeover, "work": showWorkingRequests, "sweeps": showSweeps,
-		"delayed": showDelayedSweep, "endangers": showEndangering, "spans": showSpans, "looks": showLooks,
+		"loss": showProofsOfLoss, "takeover": showTakeover, "work": showWorkingRequests, "reclaims": showReclaims,
+		"delayed": showDelayedReclaim, "endangers": showEndangering, "spans": showSpans, "looks": showLooks,
 	})
 }
 
@@ -38,24 +38,24 @@ func showLooks(f *facts.Facts) []string {
 	return append(looks, listRequests(f, "unrelated", func(event int) bool { return unrelated[event] })...)
 }
 
-func showSweeps(f *facts.Facts) (lines []string) {
-	for _, s := range f.Sweeps() {
+func showReclaims(f *facts.Facts) (lines []string) {
+	for _, s := range f.Reclaims() {
 		read, write := &f.Events[s.Read], &f.Events[s.Write]
-		lines = append(lines, fmt.Sprintf("sweep: w%d reads at %s and writes at %s; has a claim itself: %t",
+		lines = append(lines, fmt.Sprintf("reclaim: w%d reads at %s and writes at %s; has a claim itself: %t",
 			write.Worker, textcase.Time(read.At), textcase.Time(write.At), s.HasOwnClaim))
 	}
 	if len(lines) == 0 {
-		return []string{"sweep: none"}
+		return []string{"reclaim: none"}
 	}
 	return lines
 }
 
-func showDelayedSweep(f *facts.Facts) []string {
-	s := f.DelayedSweep()
+func showDelayedReclaim(f *facts.Facts) []string {
+	s := f.DelayedReclaim()
 	if s == nil {
-		return []string{"no sweep is delayed"}
+		return []string{"no reclaim is delayed"}
 	}
-	return []string{fmt.Sprint("the delayed sweep is outdated after ", f.ChangesDuring(*s))}
+	return []string{fmt.Sprint("the delayed reclaim is outdated after ", f.ChangesDuring(*s))}
 }
 
 // showEndangering asks a watcher about each request before it is sent, as the runner does in an experiment.

@@ -95,8 +95,8 @@ func (f *Facts) isHarmlessOverrun(h *Hold) bool {
 	if !h.wasTaken() || !f.LockOf(h).Overruns || f.Calm {
 		return !h.wasTaken()
 	}
-	onlyWaitsInSweep := !f.Suffered(h.Worker, ^trace.SlowReply) && f.DelayedSweep() != nil
-	return onlyWaitsInSweep || !f.Suffered(h.Worker, trace.AnyEffect)
+	onlyWaitsInReclaim := !f.Suffered(h.Worker, ^trace.SlowReply) && f.DelayedReclaim() != nil
+	return onlyWaitsInReclaim || !f.Suffered(h.Worker, trace.AnyEffect)
 }
 
 // delayDuring returns how long faults with the given effects have held up a holder during its hold. A delay just before

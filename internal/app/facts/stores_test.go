@@ -32,9 +32,9 @@ var storeViews = textcase.Views{
 		}
 		return lines
 	},
-	"sweeps": func(f *facts.Facts) []string {
-		lines := []string{fmt.Sprint("sweeps: ", len(f.Sweeps()))}
-		for _, s := range f.Sweeps() {
+	"reclaims": func(f *facts.Facts) []string {
+		lines := []string{fmt.Sprint("reclaims: ", len(f.Reclaims()))}
+		for _, s := range f.Reclaims() {
 			lines = append(lines, "  reads at "+textcase.Event(f, s.Read), "  writes at "+textcase.Event(f, s.Write))
 		}
 		return lines

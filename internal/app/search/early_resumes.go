@@ -7,7 +7,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 )
 
-// A pause that surely outlasts a sweep may also outlast the timeout of the job. The worker then gives the job up, and
+// A pause that surely outlasts a reclaim may also outlast the timeout of the job. The worker then gives the job up, and
 // never acts on what it has read. The run shows how much of the pause the rival needs, and a shorter pause follows.
 //
 //	worker.1  reads the order, is paused ........................................ cancels the job

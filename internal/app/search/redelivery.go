@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// A queue may keep its leases in any form, or only in the memory of a sweeper. So the time until a rival gets the
+// A queue may keep its leases in any form, or only in the memory of a reclaimer. So the time until a rival gets the
 // work of a failed worker is measured: the worker is taken away after it has claimed a job.
 
 // claim is a request at which a worker may own a job, with the work of that job.

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// A queue gives each job to one worker. A rival gets the same job only when a sweeper queues it again, or when the
+// A queue gives each job to one worker. A rival gets the same job only when a reclaimer queues it again, or when the
 // queue redelivers it, so a pause or a run that ends earlier shows nothing.
 //
 //	worker.1  reads the order, is paused ............................ locks, sends the receipt
@@ -23,7 +23,7 @@ const (
 	finishTime = 5 * time.Second
 	// restartTime is what a replica needs to be restarted and to get ready.
 	restartTime = 20 * time.Second
-	// slowestRhythm bounds the wait for a sweep or a redelivery, because every run with a fault pays for it.
+	// slowestRhythm bounds the wait for a reclaim or a redelivery, because every run with a fault pays for it.
 	slowestRhythm = 10 * time.Minute
 )
 

@@ -35,9 +35,9 @@ func (n *planner) pauseAt(p point, length time.Duration) plan.Plan {
 	return n.planAt(p, p.plan.Starts, pause)
 }
 
-// pausesAcrossSweep returns the pauses outside locks that outlast a sweep or a redelivery. The usual rounds have long
+// pausesAcrossReclaim returns the pauses outside locks that outlast a reclaim or a redelivery. The usual rounds have long
 // pauses only for holders. The last requests before some work come first, because their replies then go out of date.
-func (g *program) pausesAcrossSweep() (result, error) {
+func (g *program) pausesAcrossReclaim() (result, error) {
 	n := g.planner
 	if n.resend()+n.redelivery == 0 {
 		return result{}, nil
@@ -80,14 +80,14 @@ func (p point) lastUnlocked() (points []point) {
 	return points
 }
 
-// sweepDuringHold is the phase in which the work arrives just before a sweep. A pause within the lease then makes a
+// reclaimDuringHold is the phase in which the work arrives just before a reclaim. A pause within the lease then makes a
 // rival ask for a lock that is taken.
-type sweepDuringHold struct {
+type reclaimDuringHold struct {
 	*program
 	lab lab
 }
 
-func (s sweepDuringHold) next() (result, error) {
+func (s reclaimDuringHold) next() (result, error) {
 	const lead = 200 * time.Millisecond
 	n := s.planner
 	if n.period == 0 || n.lease == 0 || !n.hasArrivals() {

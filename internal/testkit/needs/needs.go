@@ -52,7 +52,7 @@ func Docker(t testing.TB, available func(ctx context.Context, image string) erro
 // MayUseDocker reports whether tests of this tier may call a Docker engine.
 func MayUseDocker() bool { return tagged && os.Getenv(withoutDockerEnv) != "1" }
 
-// Long reports whether sweeps are to run in full, as with the build tag long.
+// Long reports whether searches are to run in full, as with the build tag long.
 func Long() bool { return long }
 
 // LongOnly skips a costly row of a table unless the build tag long is set.

@@ -1,5 +1,5 @@
 // Package linearize checks the history of one lock for linearizability: is there an order of its calls
-// in which a correct lock would give these results? It sorts and sweeps where a general checker
+// in which a correct lock would give these results? It sorts and scans where a general checker
 // searches, because an acquire and its release form a known pair that fixes most of the order.
 //
 // It handles only locks, and does not depend on package history. It never guesses: what it cannot

@@ -120,17 +120,17 @@ func thing(kind, id, state string, labels map[string]string) Thing {
 	return Thing{Kind: kind, ID: id, Maker: pid, State: state, Labels: labels}
 }
 
-// Sweep removes and returns the containers and networks of dead processes. [Open] does the same.
-func Sweep(ctx context.Context) ([]Thing, error) {
+// Prune removes and returns the containers and networks of dead processes. [Open] does the same.
+func Prune(ctx context.Context) ([]Thing, error) {
 	api, err := connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	removed, err := sweep(ctx, api, self())
+	removed, err := prune(ctx, api, self())
 	return removed, errors.Join(err, api.Close())
 }
 
-func sweep(ctx context.Context, api *engine, here processIdentity) ([]Thing, error) {
+func prune(ctx context.Context, api *engine, here processIdentity) ([]Thing, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*bound)
 	defer cancel()
 	all, err := things(ctx, api)
@@ -162,7 +162,7 @@ func sweep(ctx context.Context, api *engine, here processIdentity) ([]Thing, err
 
 func removeContainer(ctx context.Context, api *engine, id string) error {
 	_, err := api.ContainerRemove(ctx, id, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true})
-	// A concurrent sweep may have removed it, or be removing it.
+	// A concurrent call may have removed it, or be removing it.
 	if err != nil && !isGone(err) && !strings.Contains(err.Error(), "already in progress") {
 		return err
 	}
@@ -175,7 +175,7 @@ const detachTime = 10 * time.Second
 // removeNetwork removes a network, retrying while the engine is still detaching the last container.
 //
 // Docker can lose count of a network's endpoints, and then keeps the network until the engine restarts. That affects
-// no run. So once patience has run out, an empty network is left for a later sweep, without an error.
+// no run. So once patience has run out, an empty network is left for a later call, without an error.
 func removeNetwork(ctx context.Context, api *engine, id string, patience time.Duration) (isRemoved bool, _ error) {
 	began := time.Now()
 	for {

@@ -7,20 +7,20 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// Sweep is recovery code that looks for abandoned claims in one request, and takes them back in another. What it has
+// Reclaim is recovery code that looks for abandoned claims in one request, and takes them back in another. What it has
 // found may be outdated by then.
 //
 //	holder    claim   its time is up            release
-//	sweeper                           Read               Write
-type Sweep struct {
+//	reclaimer                           Read               Write
+type Reclaim struct {
 	Read, Write int
-	// HasOwnClaim is true if the sweeper's worker also holds such a claim, so that a pause would stop its holder too.
+	// HasOwnClaim is true if the reclaimer's worker also holds such a claim, so that a pause would stop its holder too.
 	HasOwnClaim bool
 	object      string
 }
 
-// Sweeps returns the first sweep of each kind in a run.
-func (f *Facts) Sweeps() (sweeps []Sweep) {
+// Reclaims returns the first reclaim of each kind in a run.
+func (f *Facts) Reclaims() (reclaims []Reclaim) {
 	if len(f.Profile.Claims) == 0 {
 		return nil
 	}
@@ -40,15 +40,15 @@ func (f *Facts) Sweeps() (sweeps []Sweep) {
 		hasOwnClaim := f.AnyHold(func(h *Hold) bool {
 			return h.Key.Pattern == c.item.Key.Pattern && h.Worker == c.Worker && h.From < c.At && c.At <= h.stands
 		})
-		sweeps = append(sweeps, Sweep{read, c.event, hasOwnClaim, c.object})
+		reclaims = append(reclaims, Reclaim{read, c.event, hasOwnClaim, c.object})
 	}
-	return sweeps
+	return reclaims
 }
 
-// DelayedSweep returns the sweep that the run's last fault has held up between its two requests, or nil.
-func (f *Facts) DelayedSweep() *Sweep {
+// DelayedReclaim returns the reclaim that the run's last fault has held up between its two requests, or nil.
+func (f *Facts) DelayedReclaim() *Reclaim {
 	fault := f.LastFault()
-	for _, s := range f.Sweeps() {
+	for _, s := range f.Reclaims() {
 		isBetween := s.Read <= fault.Event && fault.Event <= s.Write
 		if fault.Is(trace.Delayed) && isBetween && fault.Worker == f.Events[s.Write].Worker {
 			return &s
@@ -97,9 +97,9 @@ func (f *Facts) findsAbandoned(read int, c *change, claim *Claim) bool {
 	})
 }
 
-// ChangesDuring returns, for a run whose last fault delays a sweep, when the table or the set was changed during that
-// delay. It has the first change of each kind. These are the times after which the sweep's findings are outdated.
-func (f *Facts) ChangesDuring(s Sweep) (delays []time.Duration) {
+// ChangesDuring returns, for a run whose last fault delays a reclaim, when the table or the set was changed during that
+// delay. It has the first change of each kind. These are the times after which the reclaim's findings are outdated.
+func (f *Facts) ChangesDuring(s Reclaim) (delays []time.Duration) {
 	fault := f.LastFault()
 	if !fault.Is(trace.Delayed) {
 		return nil

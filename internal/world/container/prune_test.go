@@ -75,7 +75,7 @@ func TestANetworkThatCannotBeRemovedDelaysNoLaterRun(t *testing.T) {
 	for refusals, want := range map[int]int{0: 1, math.MaxInt: 0} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			removed, err := sweep(t.Context(), &engine{APIClient: &stubbornEngine{refusals: refusals}}, self())
+			removed, err := prune(t.Context(), &engine{APIClient: &stubbornEngine{refusals: refusals}}, self())
 			if delay := time.Since(began); err != nil || len(removed) != want || delay > 0 {
 				t.Errorf("got %v and the error %v after %v, want %d removals at once", removed, err, delay, want)
 			}
