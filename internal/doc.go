@@ -4,7 +4,7 @@
 //	frontend   go test, the packages of other languages, serve, inspect and the playground
 //	lock, app  the testers of locks and of applications; neither imports the other
 //	engine     runs jobs in worker processes
-//	store      saves runs, baselines and plans
+//	archive    saves runs, baselines and plans
 //	world      simulated and real servers, and virtual time for other programs
 //	system     child processes and goroutines
 //

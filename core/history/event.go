@@ -26,12 +26,12 @@ type Header struct {
 	Lock     string `json:"lock"`
 	// Resource is "plain", "guarded" or "checked".
 	Resource string `json:"resource"`
-	// ResourceStore is the address of the resource's database, without any password. It is empty
+	// ResourceStorage is the address of the resource's database, without any password. It is empty
 	// if the resource was in memory.
-	ResourceStore string `json:"resource_store,omitempty"`
-	World         string `json:"world"`
-	Topology      string `json:"topology"`
-	Nodes         int    `json:"nodes"`
+	ResourceStorage string `json:"resource_store,omitempty"`
+	World           string `json:"world"`
+	Topology        string `json:"topology"`
+	Nodes           int    `json:"nodes"`
 	// Quorum is the number of nodes that must hold a token. 0 means a majority of independent
 	// nodes, or one node in other topologies. A lock that uses only one of five nodes has a quorum
 	// of 1.

@@ -11,7 +11,7 @@ import (
 // found may be outdated by then.
 //
 //	holder    claim   its time is up            release
-//	reclaimer                           Read               Write
+//	reclaimer                         Read               Write
 type Reclaim struct {
 	Read, Write int
 	// HasOwnClaim is true if the reclaimer's worker also holds such a claim, so that a pause would stop its holder too.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/redlock"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -21,7 +21,7 @@ func BenchmarkRun(b *testing.B) {
 	for _, noted := range []bool{false, true} {
 		b.Run(map[bool]string{false: "plain", true: "noted"}[noted], func(b *testing.B) {
 			for b.Loop() {
-				cfg, err := runs.Executor{}.Configure(s, lock, store.Job{Seed: 2}, "")
+				cfg, err := runs.Executor{}.Configure(s, lock, archive.Job{Seed: 2}, "")
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -30,10 +30,10 @@ func BenchmarkRun(b *testing.B) {
 			}
 		})
 	}
-	_, h := runs.Executor{}.PlayScenario(b.Context(), s, lock, store.Job{Seed: 2})
+	_, h := runs.Executor{}.PlayScenario(b.Context(), s, lock, archive.Job{Seed: 2})
 	b.Run("stacks", func(b *testing.B) {
 		for b.Loop() {
-			if _, err := callersOf(b.Context(), runs.Executor{}, s, lock, store.Job{Seed: 2}, h); err != nil {
+			if _, err := callersOf(b.Context(), runs.Executor{}, s, lock, archive.Job{Seed: 2}, h); err != nil {
 				b.Fatal(err)
 			}
 		}

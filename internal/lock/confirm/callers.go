@@ -14,10 +14,10 @@ import (
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/divergence"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -41,7 +41,7 @@ type origins struct {
 
 // callersOf replays the run that produced want, which takes as long as the original, to find the call
 // stack that sent each command. The other arguments are as in [runs.Executor.PlayScenario].
-func callersOf(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+func callersOf(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j archive.Job,
 	want *history.History) (*origins, error) {
 	if want == nil {
 		return nil, errors.New("cannot find callers: the run has no history")

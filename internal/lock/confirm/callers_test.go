@@ -13,16 +13,16 @@ import (
 	"github.com/holdfast-io/holdfast/impl/pubsub"
 	"github.com/holdfast-io/holdfast/impl/signal"
 	"github.com/holdfast-io/holdfast/impl/watchdog"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // replay runs a scenario and returns its history with the origins of its commands.
 func replay(t *testing.T, s *scenarios.Scenario, build impl.New) (*history.History, *origins, error) {
 	t.Helper()
-	lock, job := impl.Spec{Name: "mine", New: build}, store.Job{Seed: 1}
+	lock, job := impl.Spec{Name: "mine", New: build}, archive.Job{Seed: 1}
 	_, h := runs.Executor{}.PlayScenario(t.Context(), s, lock, job)
 	o, err := callersOf(t.Context(), runs.Executor{}, s, lock, job, h)
 	return h, o, err
@@ -160,7 +160,7 @@ func checkHistoryStays(t *testing.T, s *scenarios.Scenario, lock impl.Spec) {
 	t.Helper()
 	var sums []string
 	for _, noted := range []bool{false, true} {
-		cfg, err := runs.Executor{}.Configure(s, lock, store.Job{Seed: 3}, "")
+		cfg, err := runs.Executor{}.Configure(s, lock, archive.Job{Seed: 3}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -188,7 +188,7 @@ func TestWhatHasNoCallers(t *testing.T) {
 		{"sim", basic.New, nil, "has no history"},
 		{"sim", refuses, &history.History{}, "no lock today"},
 	} {
-		all, err := callersOf(t.Context(), runs.Executor{}, load(t, "calm"), impl.Spec{New: c.build}, store.Job{World: c.world}, c.want)
+		all, err := callersOf(t.Context(), runs.Executor{}, load(t, "calm"), impl.Spec{New: c.build}, archive.Job{World: c.world}, c.want)
 		if err == nil || !strings.Contains(err.Error(), c.says) || all != nil {
 			t.Errorf("%v and %v, want %q", all, err, c.says)
 		}

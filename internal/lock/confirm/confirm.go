@@ -30,10 +30,10 @@ import (
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/internal/lock/verdict"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -57,7 +57,7 @@ const (
 //
 // It keeps no state between runs, so a verdict does not depend on their order or on the number of
 // worker processes.
-func Suspicions(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) judge.Run {
+func Suspicions(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j archive.Job, run judge.Run, h *history.History) judge.Run {
 	if cluster.World(run.World).Real() || lock.New == nil {
 		return confirmWithoutReplay(ctx, executor, s, lock, j, run, h)
 	}
@@ -145,7 +145,7 @@ func (b *confirmer) confirmCheck(r checker.Result) checker.Result {
 	return r
 }
 
-// Habits returns the suspicions of a run that proved harmless, one per line, for [store.Job.Habits].
+// Habits returns the suspicions of a run that proved harmless, one per line, for [archive.Job.Habits].
 // What a lock does without faults is part of its design, so its other runs need not test it again.
 func Habits(run judge.Run, h *history.History) string {
 	var all []string

@@ -8,10 +8,10 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/simulator"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -44,10 +44,10 @@ func TestASuspicionThatCannotBeTriedIsNoPass(t *testing.T) {
 			}
 			return &cluster.Lost{What: want}
 		}}
-		executor := runs.Executor{Confirm: Suspicions, Config: func(s *scenarios.Scenario, lock impl.Spec, j store.Job, _ string) (play.Config, error) {
+		executor := runs.Executor{Confirm: Suspicions, Config: func(s *scenarios.Scenario, lock impl.Spec, j archive.Job, _ string) (play.Config, error) {
 			return play.Config{Scenario: s, Lock: lock, World: world, Seed: j.Seed}, nil
 		}}
-		run, _ := executor.PlayScenario(ctx, s, impl.Spec{Name: "forever", New: newLasting(takeForEver, dropIfMine)}, store.Job{Seed: 1})
+		run, _ := executor.PlayScenario(ctx, s, impl.Spec{Name: "forever", New: newLasting(takeForEver, dropIfMine)}, archive.Job{Seed: 1})
 		cancel()
 		if run.Verdict == checker.Pass || !strings.Contains(run.Error, want) {
 			t.Errorf("%s: the verdict is %s, and the error %q", want, run.Verdict, run.Error)

@@ -17,8 +17,8 @@ import (
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -29,7 +29,7 @@ type confirmer struct {
 	executor runs.Executor
 	s        *scenarios.Scenario
 	lock     impl.Spec
-	job      store.Job
+	job      archive.Job
 	h        *history.History
 	facts    *attribution.Trace
 	ttl      time.Duration
@@ -56,7 +56,7 @@ type confirmer struct {
 }
 
 func newConfirmer(
-	ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+	ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j archive.Job,
 	trace *attribution.Trace, h *history.History,
 ) *confirmer {
 	b := &confirmer{

@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -76,12 +76,12 @@ func TestStoredHistory(t *testing.T) {
 		t.Fatal(err)
 	}
 	lock := impl.Spec{Name: "lasting", New: newLasting(takeForEver, dropIfMine)}
-	_, h := runs.Executor{}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+	_, h := runs.Executor{}.PlayScenario(t.Context(), s, lock, archive.Job{Seed: 1})
 	for verdict, executor := range map[checker.Verdict]runs.Executor{
 		checker.Violation: {Confirm: Suspicions, Find: func(string) (impl.Spec, bool) { return lock, true }},
 		checker.Unknown:   {Confirm: Suspicions},
 	} {
-		if got := executor.Check(t.Context(), store.Job{Scenario: "calm", Lock: "lasting", Seed: 1}, h, nil); got.Verdict != verdict {
+		if got := executor.Check(t.Context(), archive.Job{Scenario: "calm", Lock: "lasting", Seed: 1}, h, nil); got.Verdict != verdict {
 			t.Errorf("%s, want %s", got.Verdict, verdict)
 		}
 	}
@@ -107,12 +107,12 @@ func TestSuspectedOnRealServers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			lock := impl.Spec{Name: "lasting", New: want.build}
-			run, h := runs.Executor{}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+			run, h := runs.Executor{}.PlayScenario(t.Context(), s, lock, archive.Job{Seed: 1})
 			run.World = string(cluster.Process)
 			if !want.simulated {
 				lock.New = func(impl.Env) (impl.Lock, error) { return nil, impl.ErrUnreachable }
 			}
-			run = Suspicions(t.Context(), runs.Executor{Confirm: Suspicions}, s, lock, store.Job{Seed: 1, World: run.World}, run, h)
+			run = Suspicions(t.Context(), runs.Executor{Confirm: Suspicions}, s, lock, archive.Job{Seed: 1, World: run.World}, run, h)
 			if run.Verdict != want.verdict || run.Matched {
 				t.Errorf("verdict %s, matched %v, want %s", run.Verdict, run.Matched, want.verdict)
 			}

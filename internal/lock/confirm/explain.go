@@ -12,9 +12,9 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/divergence"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -27,7 +27,7 @@ func unexpected(run judge.Run) []checker.Result {
 
 // findCallers replays a run to find the calls that sent each command. It returns nil if the
 // run only probes the lock, or if it only shows design limits.
-func findCallers(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job,
+func findCallers(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j archive.Job,
 	run judge.Run, h *history.History) *origins {
 	if j.Probe != "" {
 		return nil
@@ -63,7 +63,7 @@ const notReproducible = " This run is not reproducible: the same seed gave a dif
 
 // noteIfNotReproducible replays the run of an adapter as it was, because reporting source lines
 // may itself have changed it, and adds to its violations if it differs again.
-func noteIfNotReproducible(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) {
+func noteIfNotReproducible(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j archive.Job, run judge.Run, h *history.History) {
 	j.Scenario, j.Lock = s.Name, lock.Name
 	again := executor.Record(ctx, s, lock, j)
 	if again == nil || ctx.Err() != nil || divergence.First(h.Events, again.Events) < 0 {

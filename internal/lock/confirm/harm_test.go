@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
@@ -19,8 +19,8 @@ import (
 func TestDataLossExplainsHarmToTheNextHolder(t *testing.T) {
 	s := load(t, "kleppmann-clock-jump")
 	s.Expect = nil
-	_, h := runs.Executor{}.PlayScenario(t.Context(), s, impl.Spec{Name: "basic", New: basic.New}, store.Job{Seed: 1})
-	b := newConfirmer(t.Context(), runs.Executor{}, s, impl.Spec{}, store.Job{}, judge.TraceOf(judge.Run{}, h), h)
+	_, h := runs.Executor{}.PlayScenario(t.Context(), s, impl.Spec{Name: "basic", New: basic.New}, archive.Job{Seed: 1})
+	b := newConfirmer(t.Context(), runs.Executor{}, s, impl.Spec{}, archive.Job{}, judge.TraceOf(judge.Run{}, h), h)
 	harm := b.harm.all[0]
 	if harm.Kind != checker.Broken {
 		t.Fatalf("the first harm is %s", harm.Kind)
@@ -61,7 +61,7 @@ func TestShortWaitDoesNotConfirmAKeyWithoutExpiry(t *testing.T) {
 		s.Expect, s.Length, s.Final.Wait = nil, nemesis.TTLs(0.1), nemesis.TTLs(c.wait)
 		s.Nemesis = nemesis.Plan{{Fault: nemesis.LoseReply{Client: "c1", Node: "n1", Command: "EVAL", Nth: 1}}}
 		lock := impl.Spec{Name: "mine", New: newLasting(c.take, dropOwn)}
-		run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+		run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, archive.Job{Seed: 1})
 		if len(violationsOf(run, checker.NoGrant)) == 0 {
 			t.Fatalf("nobody waited: %s %s", run.Outcome, run.Error)
 		}
@@ -93,7 +93,7 @@ func TestOnlyAWaitBehindTheKeyConfirmsThatItHasNoExpiry(t *testing.T) {
 		l, err := build(env)
 		return &jammed{lasting: l.(*lasting)}, err
 	}}
-	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), load(t, "calm"), lock, store.Job{Seed: 1})
+	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), load(t, "calm"), lock, archive.Job{Seed: 1})
 	if len(violationsOf(run, checker.NoGrant)) == 0 {
 		t.Fatalf("nobody waited: %s %s", run.Outcome, run.Error)
 	}

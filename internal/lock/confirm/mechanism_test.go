@@ -7,15 +7,15 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/judge"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 )
 
 // Work outlasts the TTL, so holders overlap from the first hold on. Only later does a release delete a rival's key.
 func TestOnlyAnEarlierSuspicionIsBehindAHarm(t *testing.T) {
 	lock := flawed{steals: true}.spec()
 	lock.Name = "mine"
-	h := runs.Executor{}.Record(t.Context(), load(t, "slow-work"), lock, store.Job{Seed: 1})
+	h := runs.Executor{}.Record(t.Context(), load(t, "slow-work"), lock, archive.Job{Seed: 1})
 	blamed := map[string]bool{}
 	for _, harm := range observedHarm(h) {
 		if _, isSeen := blamed[harm.Kind]; !isSeen && harm.check == checks.Exclusion {

@@ -16,9 +16,9 @@ import (
 	"github.com/holdfast-io/holdfast/impl/basic"
 	"github.com/holdfast-io/holdfast/impl/redlock"
 	"github.com/holdfast-io/holdfast/impl/thirdparty/redsync"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/engine/blame"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 )
 
 const (
@@ -33,7 +33,7 @@ func settled(t *testing.T, scenario string, lock impl.Spec) judge.Run {
 	t.Helper()
 	s := load(t, scenario)
 	s.Expect, lock.Name = nil, "mine"
-	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, archive.Job{Seed: 1})
 	if run.Error != "" {
 		t.Fatal(run.Error)
 	}

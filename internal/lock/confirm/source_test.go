@@ -18,8 +18,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
@@ -138,7 +138,7 @@ func TestAnExtendWithoutEffectIsTheSourceOfAnEarlyExpiry(t *testing.T) {
 	s.Expect, s.Workload.Hold, s.Workload.Extend = nil, nemesis.TTLs(1.5), nemesis.TTLs(0.3)
 	lock := flawed{onlyLooks: true}.spec()
 	lock.Name = "mine"
-	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, store.Job{Seed: 1})
+	run, _ := runs.Executor{Confirm: Suspicions}.PlayScenario(t.Context(), s, lock, archive.Job{Seed: 1})
 	if got := sourceOf(t, run, checker.ExpiredEarly); !strings.HasPrefix(got, "extend at | return h.lock.client.Get(") {
 		t.Errorf("the source is %s", got)
 	}

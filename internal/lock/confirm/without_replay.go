@@ -8,15 +8,15 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // confirmWithoutReplay tests the suspicions of a run that cannot be replayed. Harm in the run itself
 // confirms a suspicion. So does a confirmed violation of the same kind when the lock runs the same
 // scenario in the simulator. A check that has only unconfirmed suspicions becomes unknown.
-func confirmWithoutReplay(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j store.Job, run judge.Run, h *history.History) judge.Run {
+func confirmWithoutReplay(ctx context.Context, executor runs.Executor, s *scenarios.Scenario, lock impl.Spec, j archive.Job, run judge.Run, h *history.History) judge.Run {
 	var b *confirmer
 	var simulated judge.Run
 	why := "and the run cannot be replayed because its lock or scenario is not available"

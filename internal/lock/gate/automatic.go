@@ -9,8 +9,8 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/auto"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/internal/world/resource/value"
 )
 
@@ -60,7 +60,7 @@ func (l *lister) addAutomatic(name string) error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	lock.Topology = cmp.Or(e.Topology, lock.Topology)
-	template := store.Job{
+	template := archive.Job{
 		Lock: name, World: s.World, Resource: s.Resource, Topology: e.Topology, Server: s.Server,
 		Seed: e.Seed, TTL: e.TTL, Auto: true, Traits: s.Traits,
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/files/infile"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/bounds"
-	"github.com/holdfast-io/holdfast/internal/store"
 )
 
 // The range of a margin, in percent. A negative margin keeps a lock that is known to be unsafe from getting worse.
@@ -77,7 +77,7 @@ func (l *lister) addMargin(e Entry) error {
 		return fmt.Errorf("%s and other bounds have the same name: give one of the files another", e.Within)
 	}
 	for _, lock := range locks {
-		job := store.Job{
+		job := archive.Job{
 			Scenario: name, Lock: lock, World: string(cluster.Sim), Topology: e.Topology, Server: l.suite.Server,
 			Seed: e.Seed, TTL: m.bounds.TTL,
 		}

@@ -6,17 +6,17 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/internal/archive"
+	"github.com/holdfast-io/holdfast/internal/archive/saved"
 	"github.com/holdfast-io/holdfast/internal/lock/auto"
 	"github.com/holdfast-io/holdfast/internal/lock/explore"
-	"github.com/holdfast-io/holdfast/internal/store"
-	"github.com/holdfast-io/holdfast/internal/store/saved"
 )
 
 // Origin is the plan behind a case of a fault search.
 type Origin struct {
 	// Job runs the plan again.
-	Job store.Job
-	// Plan is its file. A plan that the search has just found has a Path only if the gate has a store for it.
+	Job archive.Job
+	// Plan is its file. A plan that the search has just found has a Path only if the gate collects plans.
 	Plan saved.Plan
 	// Finding describes what the search has found with the plan. It is empty for a plan that was saved earlier.
 	Finding string
@@ -109,9 +109,9 @@ func (g Gate) search(ctx context.Context, j Job) (whole judge.Case, findings []p
 	return whole, findings
 }
 
-// withOrigin returns a finding of a search with its plan, which it adds to the gate's store.
+// withOrigin returns a finding of a search with its plan, which it adds to the gate's collection.
 func (g Gate) withOrigin(found *explore.Findings, c judge.Case) plannedCase {
-	if g.Saved.Store == nil && g.Explained == nil {
+	if g.Saved.Into == nil && g.Explained == nil {
 		return plannedCase{Case: c}
 	}
 	group, job, noJob := found.Replay(c)
@@ -120,19 +120,19 @@ func (g Gate) withOrigin(found *explore.Findings, c judge.Case) plannedCase {
 		*c.Run = judge.AddError(*c.Run, err)
 	}
 	plan := saved.Plan{Name: label, Text: text}
-	if g.Saved.Store != nil && noText == nil {
-		plan = g.Saved.Store.Add(label, text)
+	if g.Saved.Into != nil && noText == nil {
+		plan = g.Saved.Into.Add(label, text)
 		g.referToPlan(&c, plan)
 	}
 	return plannedCase{c, Origin{Job: job, Plan: plan, Finding: group.Kind + " after " + group.Cause}}
 }
 
-// referToPlan makes the replay command of a case run its plan from the gate's store, if there is one.
+// referToPlan makes the replay command of a case run its plan from the gate's collection, if there is one.
 func (g Gate) referToPlan(c *judge.Case, p saved.Plan) {
-	if g.Saved.Store == nil {
+	if g.Saved.Into == nil {
 		return
 	}
-	c.File, c.Repeat = p.Path, g.Saved.Store.Command(p.Name)
+	c.File, c.Repeat = p.Path, g.Saved.Into.Command(p.Name)
 	if c.Run != nil {
 		c.Run.Repeat = c.Repeat
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/simulator"
 	"github.com/holdfast-io/holdfast/internal/lock/planjson"
-	"github.com/holdfast-io/holdfast/internal/store"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -25,14 +25,14 @@ type Executor struct {
 	Names func() []string
 	// Config returns the run configuration for a job, whose world writes its files to dir. If it is
 	// nil, only the simulator is available.
-	Config func(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error)
+	Config func(s *scenarios.Scenario, lock impl.Spec, j archive.Job, dir string) (play.Config, error)
 	// RemoveRemains removes what the servers of a killed run left outside its dir. It is nil if
 	// there are no real servers.
 	RemoveRemains func(dir string) error
 
 	// Confirm confirms or dismisses the violations that the checks of a run only suspect; see
 	// package confirm. If it is nil, they are not tested and stay violations.
-	Confirm func(context.Context, Executor, *scenarios.Scenario, impl.Spec, store.Job, judge.Run, *history.History) judge.Run
+	Confirm func(context.Context, Executor, *scenarios.Scenario, impl.Spec, archive.Job, judge.Run, *history.History) judge.Run
 
 	// cost accumulates the cost of all runs for the current verdict. It is nil outside of a job.
 	cost *int
@@ -70,7 +70,7 @@ func (x Executor) names() []string {
 }
 
 // Configure returns the run configuration for a job, whose world writes its files to dir.
-func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
+func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job, dir string) (play.Config, error) {
 	cfg, err := x.configure(fit(s, lock, j), lock, j, dir)
 	if j.Auto || s.Random != nil || x.confirmsRandom {
 		cfg.StopEarly = stopAtStorm
@@ -78,7 +78,7 @@ func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, 
 	return cfg, err
 }
 
-func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, dir string) (play.Config, error) {
+func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job, dir string) (play.Config, error) {
 	if x.Config != nil {
 		return x.Config(s, lock, j, dir)
 	}
@@ -92,7 +92,7 @@ func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j store.Job, 
 }
 
 // fit returns a copy of a scenario as a job runs it.
-func fit(s *scenarios.Scenario, lock impl.Spec, j store.Job) *scenarios.Scenario {
+func fit(s *scenarios.Scenario, lock impl.Spec, j archive.Job) *scenarios.Scenario {
 	fitted := *s
 	isBuiltIn := j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario)
 	if isBuiltIn && (j.Auto || lock.File != "" || s.Random != nil) { // the scenario was not written for this lock
@@ -125,7 +125,7 @@ func IsPath(name string) bool {
 }
 
 // ScenarioOf returns the scenario of a job.
-func (x Executor) ScenarioOf(j store.Job) (*scenarios.Scenario, error) {
+func (x Executor) ScenarioOf(j archive.Job) (*scenarios.Scenario, error) {
 	if j.Plan != "" {
 		return planjson.Decode(j.Plan)
 	}

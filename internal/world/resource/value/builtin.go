@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Builtin is the store inside this process.
+// Builtin is the storage inside this process.
 type Builtin struct {
 	rule Rule
 
@@ -14,7 +14,7 @@ type Builtin struct {
 	highest uint64
 }
 
-// NewBuiltin returns a store at version 0.
+// NewBuiltin returns a storage backend at version 0.
 func NewBuiltin(r Rule) *Builtin { return &Builtin{rule: r} }
 
 // Do reads or writes.
@@ -40,7 +40,7 @@ func (b *Builtin) Do(_ context.Context, c Call) (Outcome, error) {
 	return out, nil
 }
 
-// Version returns "": the built-in store has no version of its own.
+// Version returns "": the built-in storage has no version of its own.
 func (b *Builtin) Version() string { return "" }
 
 // Close has nothing to remove.

@@ -5,7 +5,7 @@ package value
 
 import "errors"
 
-// Rule determines which calls a store refuses. Its values are those used in scenarios.
+// Rule determines which calls a storage backend refuses. Its values are those used in scenarios.
 type Rule string
 
 // The rules.
@@ -21,11 +21,11 @@ func (r Rule) Fenced(c Call) bool { return r == Guarded && c.Fence != nil }
 // Compared reports whether the version that the caller has read decides if the call is applied.
 func (r Rule) Compared(c Call) bool { return r == Checked && c.Write }
 
-// Call is one request to the store.
+// Call is one request to the storage.
 type Call struct {
 	// Write adds one to the version; without it the call is a read.
 	Write bool
-	// Fence is the caller's fencing token, or nil if its lock has none. A guarded store never refuses
+	// Fence is the caller's fencing token, or nil if its lock has none. A guarded storage backend never refuses
 	// a call without one.
 	Fence *uint64
 	// Seen is the version that the writer has read.
@@ -43,5 +43,5 @@ type Outcome struct {
 	Unread bool
 }
 
-// ErrStore is wrapped by every error of a store. The failed call may or may not have been applied.
-var ErrStore = errors.New("the protected resource failed")
+// ErrStorage is wrapped by every error of a storage backend. The failed call may or may not have been applied.
+var ErrStorage = errors.New("the protected resource failed")

@@ -30,12 +30,12 @@ type Plan struct {
 type Selection struct {
 	First []Plan
 	Only  bool
-	// Store, if set, gets the plans that the search finds.
-	Store *Store
+	// Into, if set, gets the plans that the search finds.
+	Into *Collection
 }
 
-// Store has the plans of one test.
-type Store struct {
+// Collection has the plans of one test.
+type Collection struct {
 	// Failing is the directory of the plans that have failed the test. If it is empty, none is kept.
 	Failing string
 	// Recent is the directory of all plans that the last report names, so that each can be replayed.
@@ -46,23 +46,23 @@ type Store struct {
 	added []Plan
 }
 
-// Add names a plan, which [Store.Save] writes. The name depends on the text, so it never stands
+// Add names a plan, which [Collection.Save] writes. The name depends on the text, so it never stands
 // for another run, whatever the machine or the test.
-func (s *Store) Add(label string, text []byte) Plan {
+func (c *Collection) Add(label string, text []byte) Plan {
 	sum := sha256.Sum256(text)
 	name := fmt.Sprintf("%s-%x", label, sum[:3])
-	p := Plan{Name: name, Path: filepath.Join(s.Recent, name+extension), Text: text}
-	s.added = append(s.added, p)
+	p := Plan{Name: name, Path: filepath.Join(c.Recent, name+extension), Text: text}
+	c.added = append(c.added, p)
 	return p
 }
 
 // Save writes the added plans, and returns the new files of those that fail an evaluated report.
-func (s *Store) Save(r *judge.Report) (written []string, err error) {
-	for _, p := range s.added {
+func (c *Collection) Save(r *judge.Report) (written []string, err error) {
+	for _, p := range c.added {
 		err = cmp.Or(err, Write(p.Path, p.Text))
-		fails := slices.ContainsFunc(r.Defects, func(d judge.Defect) bool { return d.State == judge.New && d.Repeat == s.Command(p.Name) })
-		path := filepath.Join(s.Failing, p.Name+extension)
-		if _, missing := os.Stat(path); !fails || s.Failing == "" || missing == nil {
+		fails := slices.ContainsFunc(r.Defects, func(d judge.Defect) bool { return d.State == judge.New && d.Repeat == c.Command(p.Name) })
+		path := filepath.Join(c.Failing, p.Name+extension)
+		if _, missing := os.Stat(path); !fails || c.Failing == "" || missing == nil {
 			continue
 		}
 		if failed := Write(path, p.Text); failed != nil {
@@ -83,8 +83,8 @@ func Write(path string, text []byte) error {
 }
 
 // Find returns the plan with a name, or nil.
-func (s *Store) Find(name string) (*Plan, error) {
-	for _, dir := range []string{s.Failing, s.Recent} {
+func (c *Collection) Find(name string) (*Plan, error) {
+	for _, dir := range []string{c.Failing, c.Recent} {
 		plans, err := Read(dir)
 		if err != nil {
 			return nil, err

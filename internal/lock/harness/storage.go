@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/resource/value"
 )
 
-// OpenStore creates the protected value of one run at p. The caller must close the store to remove it.
-func OpenStore(ctx context.Context, p value.Place, rule value.Rule) (play.Store, error) {
+// OpenStorage creates the protected value of one run at p. The caller must close the storage to remove it.
+func OpenStorage(ctx context.Context, p value.Place, rule value.Rule) (play.Storage, error) {
 	switch p.Kind() {
 	case value.KindBuiltin:
 		return value.NewBuiltin(rule), nil
@@ -22,21 +22,21 @@ func OpenStore(ctx context.Context, p value.Place, rule value.Rule) (play.Store,
 	case value.KindRedis:
 		return opened(resource.OpenRedis(ctx, p, rule))
 	}
-	return nil, fmt.Errorf("%w: unknown kind of store %q", value.ErrStore, p.Kind())
+	return nil, fmt.Errorf("%w: unknown kind of store %q", value.ErrStorage, p.Kind())
 }
 
-// opened converts s to a Store without wrapping a nil pointer in a non-nil interface.
-func opened[S play.Store](s S, err error) (play.Store, error) {
+// opened converts s to a Storage without wrapping a nil pointer in a non-nil interface.
+func opened[S play.Storage](s S, err error) (play.Storage, error) {
 	if err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// CheckStore verifies that p is usable by creating, writing and removing a value there.
-func CheckStore(ctx context.Context, p value.Place) (err error) {
+// CheckStorage verifies that p is usable by creating, writing and removing a value there.
+func CheckStorage(ctx context.Context, p value.Place) (err error) {
 	play.Silence()
-	s, err := OpenStore(ctx, p, value.Guarded)
+	s, err := OpenStorage(ctx, p, value.Guarded)
 	if err != nil {
 		return err
 	}

@@ -10,13 +10,13 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/resource/value"
 )
 
-// failOnceStore is a store that fails at its second call and would work again after it.
-type failOnceStore struct {
+// failOnceStorage is a storage backend that fails at its second call and would work again after it.
+type failOnceStorage struct {
 	*value.Builtin
 	calls int
 }
 
-func (f *failOnceStore) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
+func (f *failOnceStorage) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	f.calls++
 	if f.calls == 2 {
 		return value.Outcome{}, errors.New("the disk is full")
@@ -24,12 +24,12 @@ func (f *failOnceStore) Do(ctx context.Context, c value.Call) (value.Outcome, er
 	return f.Builtin.Do(ctx, c)
 }
 
-// After a store error, no request is forwarded, answered or recorded.
+// After a storage error, no request is forwarded, answered or recorded.
 func TestResourceStopsAfterAStoreError(t *testing.T) {
-	store := &failOnceStore{Builtin: value.NewBuiltin(value.Guarded)}
+	storage := &failOnceStorage{Builtin: value.NewBuiltin(value.Guarded)}
 	var seen []history.Resource
 	var reported []error
-	endpoint := NewResource(store, func(ev history.Event) { seen = append(seen, *ev.Resource) }, func(err error) { reported = append(reported, err) })
+	endpoint := NewResource(storage, func(ev history.Event) { seen = append(seen, *ev.Resource) }, func(err error) { reported = append(reported, err) })
 	session := endpoint.Session("c1")
 	write := []byte(`{"f":"write","fence":1}`)
 	if got := string(session(write)); got != `{"version":1}` || endpoint.Err() != nil {
@@ -40,19 +40,19 @@ func TestResourceStopsAfterAStoreError(t *testing.T) {
 			t.Errorf("answered %s", got)
 		}
 	}
-	if endpoint.Err() == nil || len(reported) != 1 || store.calls != 2 || len(seen) != 1 {
-		t.Errorf("err %v, told %v, %d calls, recorded %v", endpoint.Err(), reported, store.calls, seen)
+	if endpoint.Err() == nil || len(reported) != 1 || storage.calls != 2 || len(seen) != 1 {
+		t.Errorf("err %v, told %v, %d calls, recorded %v", endpoint.Err(), reported, storage.calls, seen)
 	}
 }
 
-// driftingStore is a store that changes its value by itself after its second call.
-type driftingStore struct {
+// driftingStorage is a storage backend that changes its value by itself after its second call.
+type driftingStorage struct {
 	*value.Builtin
 	calls int
 	by    int64
 }
 
-func (m *driftingStore) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
+func (m *driftingStorage) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	out, err := m.Builtin.Do(ctx, c)
 	m.calls++
 	if m.calls > 2 {
@@ -61,13 +61,13 @@ func (m *driftingStore) Do(ctx context.Context, c value.Call) (value.Outcome, er
 	return out, err
 }
 
-// A store that forgets a write, or that others write to, cannot serve as evidence.
+// A storage backend that forgets a write, or that others write to, cannot serve as evidence.
 func TestResourceStopsIfTheStoreChangesByItself(t *testing.T) {
 	for by, want := range map[int64]string{-1: "it has version 1, but the last call left version 2", 5: "it has version 7"} {
 		for _, call := range []string{`{"f":"read"}`, `{"f":"write","seen":2}`} {
-			store := &driftingStore{Builtin: value.NewBuiltin(value.Plain), by: by}
+			storage := &driftingStorage{Builtin: value.NewBuiltin(value.Plain), by: by}
 			seen := 0
-			endpoint := NewResource(store, func(history.Event) { seen++ }, nil)
+			endpoint := NewResource(storage, func(history.Event) { seen++ }, nil)
 			session := endpoint.Session("c1")
 			for range 2 {
 				session([]byte(`{"f":"write"}`))

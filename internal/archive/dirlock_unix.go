@@ -1,6 +1,6 @@
 //go:build !windows && !js
 
-package store
+package archive
 
 import (
 	"errors"

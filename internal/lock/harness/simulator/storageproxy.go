@@ -8,18 +8,18 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/resource/value"
 )
 
-// storeProxy runs a store's calls outside the bubble, because database drivers need real deadlines
+// storageProxy runs a storage backend's calls outside the bubble, because database drivers need real deadlines
 // and connections. A wait on a channel from outside a bubble stops the bubble's clock, so a call
 // takes no virtual time.
-type storeProxy struct {
-	store   play.Store
+type storageProxy struct {
+	storage play.Storage
 	calls   chan value.Call
 	answers chan reply
 	stop    chan struct{}
 	done    chan struct{} // closed when serve returns
 }
 
-// reply is the result of a store call.
+// reply is the result of a storage call.
 type reply struct {
 	out value.Outcome
 	err error
@@ -28,23 +28,23 @@ type reply struct {
 // errRunOver is returned to clients that are still running in an abandoned bubble.
 var errRunOver = errors.New("the run is over")
 
-// newStoreProxy starts a proxy for s. It must be called outside the bubble.
-func newStoreProxy(s play.Store) *storeProxy {
-	d := &storeProxy{
-		store: s, calls: make(chan value.Call), answers: make(chan reply, 1),
+// newStorageProxy starts a proxy for s. It must be called outside the bubble.
+func newStorageProxy(s play.Storage) *storageProxy {
+	d := &storageProxy{
+		storage: s, calls: make(chan value.Call), answers: make(chan reply, 1),
 		stop: make(chan struct{}), done: make(chan struct{}),
 	}
 	go d.serve()
 	return d
 }
 
-func (d *storeProxy) serve() {
+func (d *storageProxy) serve() {
 	defer close(d.done)
 	for {
 		select {
 		case c := <-d.calls:
 			var r reply
-			r.out, r.err = d.store.Do(context.Background(), c) // a store has a time limit of its own
+			r.out, r.err = d.storage.Do(context.Background(), c) // a storage backend has a time limit of its own
 			d.answers <- r
 		case <-d.stop:
 			return
@@ -53,13 +53,13 @@ func (d *storeProxy) serve() {
 }
 
 // end stops the proxy and waits for its goroutine.
-func (d *storeProxy) end() {
+func (d *storageProxy) end() {
 	close(d.stop)
 	<-d.done
 }
 
 // Do forwards a call out of the bubble. [play.Resource] serializes the calls.
-func (d *storeProxy) Do(_ context.Context, c value.Call) (value.Outcome, error) {
+func (d *storageProxy) Do(_ context.Context, c value.Call) (value.Outcome, error) {
 	select {
 	case d.calls <- c:
 		r := <-d.answers
@@ -69,8 +69,8 @@ func (d *storeProxy) Do(_ context.Context, c value.Call) (value.Outcome, error) 
 	}
 }
 
-// Version returns the store's version.
-func (d *storeProxy) Version() string { return d.store.Version() }
+// Version returns the storage's version.
+func (d *storageProxy) Version() string { return d.storage.Version() }
 
-// Close does nothing: the store is closed where it was opened, outside.
-func (d *storeProxy) Close(context.Context) error { return nil }
+// Close does nothing: the storage is closed where it was opened, outside.
+func (d *storageProxy) Close(context.Context) error { return nil }

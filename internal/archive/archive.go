@@ -1,4 +1,4 @@
-// Package store saves and loads runs. Each run has a directory, runs/<scenario>/<lock>/<world>-<seed>:
+// Package archive saves and loads runs. Each run has a directory, runs/<scenario>/<lock>/<world>-<seed>:
 //
 //	run.json       the configuration, written before the run
 //	history.jsonl  the events, written before they are checked
@@ -9,7 +9,7 @@
 // A run that crashes keeps the files written so far, so it can be checked or replayed later.
 //
 // It may import internal/world, and all that internal/world may import.
-package store
+package archive
 
 import (
 	"bytes"

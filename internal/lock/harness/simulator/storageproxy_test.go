@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/sim"
 )
 
-// slow is a store that takes real time.
+// slow is a storage backend that takes real time.
 type slow struct{ *value.Builtin }
 
 func (s slow) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
@@ -19,9 +19,9 @@ func (s slow) Do(ctx context.Context, c value.Call) (value.Outcome, error) {
 	return s.Builtin.Do(ctx, c)
 }
 
-// Virtual time stands still however long a store takes, and the store sees the real clock.
-func TestStoreProxyHoldsTheClock(t *testing.T) {
-	d := newStoreProxy(slow{value.NewBuiltin(value.Plain)})
+// Virtual time stands still however long a storage backend takes, and the storage sees the real clock.
+func TestStorageProxyHoldsTheClock(t *testing.T) {
+	d := newStorageProxy(slow{value.NewBuiltin(value.Plain)})
 	defer d.end()
 	s := simulateBubble(t, func() time.Duration {
 		start := time.Now()
@@ -41,8 +41,8 @@ func TestStoreProxyHoldsTheClock(t *testing.T) {
 }
 
 // Calls do not block after the proxy has been closed.
-func TestClosedStoreProxyDoesNotBlock(t *testing.T) {
-	d := newStoreProxy(value.NewBuiltin(value.Plain))
+func TestClosedStorageProxyDoesNotBlock(t *testing.T) {
+	d := newStorageProxy(value.NewBuiltin(value.Plain))
 	d.end()
 	if _, err := d.Do(context.Background(), value.Call{}); !errors.Is(err, errRunOver) {
 		t.Errorf("%v", err)
