@@ -46,7 +46,7 @@ func TestSoundSample(t *testing.T) {
 		"lock/fixed lease", "lock/renewed lease", "lock/reference", "lock/redislock", "lock/declared key and minimum hold",
 		"lock/declared fixed TTL", "lock/re-entrant", "lock/woken by a message", "lock/permits that are swept", "lock/a session",
 		"lock/waiter on a PubSub channel", "lock/waiter closed by AfterFunc in Subscribe",
-		"lock/a sorted set with heartbeats", "lock/a baton in a list",
+		"lock/a sorted set with heartbeats", "lock/a baton in a list", "lock/janitor", "lock/lease in a score, renews",
 		"builtin/redislock", "application/raffle_draw-fixed")
 }
 

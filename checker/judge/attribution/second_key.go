@@ -61,6 +61,16 @@ func (t *Trace) overwrittenAfterLoss(a *facts.Acquisition, index int) Evidence {
 	return t.evidenceOf(a, []absence{x})
 }
 
+// removedAfterEarlyExpiry returns the evidence for a command that removed a holder's token because the node's clock
+// had passed the end of its lease, which the lock keeps in a value or a score.
+func (t *Trace) removedAfterEarlyExpiry(a *facts.Acquisition, index int) Evidence {
+	x := t.absenceOn(a, t.History.Events[index].Server.Node, index+1)
+	if x.fate != expiredEarly || !x.byServerAt(t.timeOf(index)) {
+		return Evidence{}
+	}
+	return t.evidenceOf(a, []absence{x})
+}
+
 // PartialLoss describes how a node lost one of the keys of a hold before its release, and kept another.
 // It returns "" if none did.
 func (t *Trace) PartialLoss(a *facts.Acquisition) string {
