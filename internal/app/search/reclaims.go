@@ -85,8 +85,8 @@ func (s *reclaims) next() (result, error) {
 	return r, nil
 }
 
-// withRoom returns the plan of a reclaim's run, with a rival for the reclaimer and with time for a delay, if the invariant
-// allows that.
+// withRoom returns the plan of a reclaim's run, with a rival for the reclaimer and with time for a delay, if the
+// invariant allows that.
 func (s *reclaims) withRoom(reclaim pendingReclaim, delay time.Duration) (plan.Plan, error) {
 	usual, at := reclaim.run.plan, reclaim.run.Events[reclaim.Write].At
 	longer := usual

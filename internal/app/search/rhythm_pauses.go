@@ -35,8 +35,9 @@ func (n *planner) pauseAt(p point, length time.Duration) plan.Plan {
 	return n.planAt(p, p.plan.Starts, pause)
 }
 
-// pausesAcrossReclaim returns the pauses outside locks that outlast a reclaim or a redelivery. The usual rounds have long
-// pauses only for holders. The last requests before some work come first, because their replies then go out of date.
+// pausesAcrossReclaim returns the pauses outside locks that outlast a reclaim or a redelivery. The usual rounds have
+// long pauses only for holders. The last requests before some work come first, because their replies then go out of
+// date.
 func (g *program) pausesAcrossReclaim() (result, error) {
 	n := g.planner
 	if n.resend()+n.redelivery == 0 {

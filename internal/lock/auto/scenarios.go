@@ -83,7 +83,8 @@ func Scenarios(lock impl.Spec) []string {
 	add(!fenced && lock.Kind == impl.KindMutex, "kleppmann-gc-pause")
 	add(!lock.Quorum, "release-fails", judge.SecondReleaseScenario)
 	add(lock.Store != "", "reset-during-acquire")
-	add(lock.Store == "" && lock.NeedsServers && !lock.Quorum && slices.Contains(lock.Abilities, impl.AbilityRenews), "one-refused-renewal")
+	isOnOneRealRedis := lock.Store == "" && lock.NeedsServers && !lock.Quorum
+	add(isOnOneRealRedis && slices.Contains(lock.Abilities, impl.AbilityRenews), "one-refused-renewal")
 	add(fenced, "kleppmann-fencing")
 	add(lock.Quorum, "redlock-fence", "crash-restart-amnesia", "kleppmann-clock-jump")
 	add(lock.Kind == impl.KindRW && !lock.Quorum, "reader-outlives-lease")
@@ -91,7 +92,8 @@ func Scenarios(lock impl.Spec) []string {
 	add(reentrant(lock), "reentry")
 	mutex := lock.Kind == impl.KindMutex
 	add(mutex && lock.Topology == string(cluster.Sentinel),
-		"sentinel-failover", "sentinel-split-brain", "sentinel-stalled-primary", "sentinel-demoted-primary", "sentinel-failover-renewal")
+		"sentinel-failover", "sentinel-split-brain", "sentinel-stalled-primary", "sentinel-demoted-primary",
+		"sentinel-failover-renewal")
 	add(mutex && lock.Topology == string(cluster.RedisCluster),
 		"cluster-failover", "cluster-failover-forced", "cluster-slot-migration", "cluster-untagged-name")
 	if lock.Store != "" {
