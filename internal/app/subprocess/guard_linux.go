@@ -2,7 +2,6 @@ package subprocess
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"net"
 	"net/netip"
@@ -48,15 +47,15 @@ const dnsPort = 53
 // lack the preload library in virtual time: it is statically linked, or its environment was cleared.
 func (m *Command) answerConnect(c *runner.Client, redis netip.AddrPort, socketDir string) (bypassed bool, err error) {
 	g := m.guard
-	call, ok := g.thread.receive()
-	if !ok {
+	call, err := g.thread.listener.Receive()
+	if err != nil { // the call was abandoned
 		return false, nil
 	}
-	process := fmt.Sprint("/proc/", call.pid)
+	process := fmt.Sprint("/proc/", call.Thread)
 	maps, _ := os.ReadFile(process + "/maps")
 	environment, _ := os.ReadFile(process + "/environ")
 	cleared := !bytes.Contains(environment, []byte("HOLDFAST_WORKER="))
-	ip, path, err := readAddress(process, call.args[1], call.args[2])
+	ip, path, err := call.Address()
 	allowed := false
 	switch {
 	case err != nil:
@@ -68,13 +67,13 @@ func (m *Command) answerConnect(c *runner.Client, redis netip.AddrPort, socketDi
 		}
 	case ip.Port() == dnsPort:
 		allowed = g.needsDNS
-	case !isTCP(process, call.args[0]): // such as metrics
+	case !isTCP(process, call.Args[0]): // such as metrics
 	case ip == redis, slices.Contains(g.servers, ip):
 		allowed = true
 	case !g.isOtherLoopback(ip):
 		m.refuse(c, ip.String())
 	}
-	if !g.thread.respond(call, allowed) { // the process has ended, or will ask again
+	if !g.thread.listener.Respond(call, allowed) { // the process has ended, or will ask again
 		return false, nil
 	}
 	return cleared || !bytes.Contains(maps, []byte("/libc")), err
@@ -104,31 +103,4 @@ func isTCP(process string, fd uint64) bool {
 	name := make([]byte, 32)
 	n, err := unix.Getxattr(fmt.Sprint(process, "/fd/", int32(fd)), "system.sockprotoname", name)
 	return err != nil || strings.Contains(string(name[:n]), "TCP")
-}
-
-// readAddress reads a struct sockaddr from the memory of a process. It returns an IP address, the
-// path of a Unix socket, or neither.
-func readAddress(process string, pointer, length uint64) (ip netip.AddrPort, path string, err error) {
-	memory, err := os.Open(process + "/mem")
-	if err != nil {
-		return ip, "", err
-	}
-	defer memory.Close()
-	var b [unix.SizeofSockaddrAny]byte
-	if _, err := memory.ReadAt(b[:min(uint32(length), uint32(len(b)))], int64(pointer)); err != nil {
-		return ip, "", err
-	}
-	port := binary.BigEndian.Uint16(b[2:])
-	switch binary.NativeEndian.Uint16(b[:]) {
-	case unix.AF_INET:
-		ip = netip.AddrPortFrom(netip.AddrFrom4([4]byte(b[4:])), port)
-	case unix.AF_INET6:
-		ip = netip.AddrPortFrom(netip.AddrFrom16([16]byte(b[8:])).Unmap(), port)
-	case unix.AF_UNIX:
-		if b[2] == 0 { // an abstract address
-			b[2] = '@'
-		}
-		path = unix.ByteSliceToString(b[2:])
-	}
-	return ip, path, nil
 }

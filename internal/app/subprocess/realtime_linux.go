@@ -65,7 +65,7 @@ func (m *Command) runInRealTime(c *runner.Client) (status int, bypassed bool, er
 		return 0, false, err
 	}
 	defer child.Tie(pid)()
-	status, err = forward(c, pid, relays, thread.listener, func() error {
+	status, err = forward(c, pid, relays, int(thread.listener), func() error {
 		bypasses, err := m.answerConnect(c, address, socketDir)
 		bypassed = bypassed || bypasses
 		return err
