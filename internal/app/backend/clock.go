@@ -72,8 +72,17 @@ func (v *virtualClock) readSchemas(in inspector) {
 	}
 	v.schemas, v.areSchemasOutdated = &schemas{}, false
 	for _, database := range databases {
-		v.schemas.add(database.Protocol, in.definitions(database))
+		definitions := in.definitions(database)
+		v.schemas.add(database.Protocol, definitions)
+		if !v.isNamed(database) {
+			v.schemas.addRewritten(definitions)
+		}
 	}
+}
+
+// isNamed reports whether a database is the one in a server's URL, which [RestoreDefinitions] reaches, or its clone.
+func (v *virtualClock) isNamed(database Server) bool {
+	return database.Clone != "" || slices.ContainsFunc(v.sessions, func(s clockedSession) bool { return s.server == database })
 }
 
 // review ends a run, and chooses the clock of the next one.

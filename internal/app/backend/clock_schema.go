@@ -77,16 +77,13 @@ type schemas struct {
 	trace.RealClock
 	// compares is true if a definition in PostgreSQL compares a time with the clock.
 	compares bool
-	// rewritten describes the definitions in which holdfast has replaced the clock.
+	// rewritten describes the definitions in which holdfast has replaced the clock, and will not restore it.
 	rewritten []string
 }
 
 // add adds the definitions of one database.
 func (s *schemas) add(protocol string, definitions []definition) {
 	for _, d := range definitions {
-		if wire.HasReplacedClock(d.text) && !slices.Contains(s.rewritten, d.description) {
-			s.rewritten = append(s.rewritten, d.description)
-		}
 		compares := wire.DefinitionComparesClock(d.text)
 		s.compares = s.compares || compares && protocol == wire.Postgres
 		switch {
@@ -97,6 +94,14 @@ func (s *schemas) add(protocol string, definitions []definition) {
 		}
 		if compares && d.column == "" {
 			s.addComparing(d, definitions)
+		}
+	}
+}
+
+func (s *schemas) addRewritten(definitions []definition) {
+	for _, d := range definitions {
+		if wire.HasReplacedClock(d.text) && !slices.Contains(s.rewritten, d.description) {
+			s.rewritten = append(s.rewritten, d.description)
 		}
 	}
 }

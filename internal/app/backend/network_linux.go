@@ -112,7 +112,7 @@ func (n *Network) ReviewClock(isCompared bool) (isVirtual, hasChanged bool, obst
 }
 
 // Schemas returns how the definitions in the user's databases use their clocks, or nil if no run has used such a
-// database. rewritten describes the definitions in which holdfast has replaced the clock.
+// database. rewritten describes the definitions in which holdfast has replaced the clock, and will not restore it.
 func (n *Network) Schemas() (clock *trace.RealClock, rewritten []string) {
 	n.WithLock(func() {
 		if s := n.clock.schemas; s != nil {

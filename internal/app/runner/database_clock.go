@@ -50,8 +50,8 @@ func describeRewriting(definitions []string) string {
 		named += fmt.Sprintf("; and %d more", more)
 	}
 	return fmt.Sprintf("the schema as it was written: holdfast has changed definitions in your database to read "+
-		"the parameter holdfast.clock in place of the clock (%s). They stay, and give the real time outside a run. "+
-		"With --postgres in place of --real, no definition is changed", named)
+		"the parameter holdfast.clock in place of the clock (%s). They give the real time outside a run. "+
+		"To restore them, put that database and its user into the URL of --real", named)
 }
 
 // stopDatabaseClock keeps a delay from ending a lease in the database, if that is the run's experiment.

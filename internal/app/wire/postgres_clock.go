@@ -14,7 +14,7 @@ import (
 //	CAST(CASE WHEN the parameter is set THEN the time in it ELSE now() END AS timestamptz)
 //
 // This form is valid wherever a function call is, and gives a column the same name and type. In a session without the
-// parameter it has the original meaning, which matters for a default or a function that stays in the database.
+// parameter it has the original meaning, which matters for a default or a function until [RestoreClock].
 
 // clockParameter is an array with the start of the transaction and the start of the statement.
 const clockParameter = "holdfast.clock"
@@ -98,7 +98,7 @@ const maxBodyDepth = 4
 func (r *clockReplacer) replace(sql string) string {
 	tokens := slices.Collect(r.tokens(sql))
 	var out strings.Builder
-	copied := 0
+	copied, isKept := 0, false
 	put := func(from, to int, text string) {
 		out.WriteString(sql[copied:from])
 		out.WriteString(text)
@@ -108,7 +108,11 @@ func (r *clockReplacer) replace(sql string) string {
 		if t.offset < copied {
 			continue
 		}
-		if call, ok := clockCallAt(tokens, i); ok {
+		// The definition of a materialized view could not be restored without dropping it.
+		isKept = isKept && !t.is(";") || t.is("CREATE") && tokenAt(tokens, i+1).is("MATERIALIZED")
+		if call, ok := clockCallAt(tokens, i); ok && isKept {
+			r.remains("the clock in a materialized view")
+		} else if ok {
 			end := tokens[i+call.length-1].end()
 			put(t.offset, end, call.replacement(sql[t.offset:end]))
 			r.count++

@@ -21,6 +21,7 @@ var clockStatements = []string{
 	"DO $$ BEGIN PERFORM {now()}; END $$; DO LANGUAGE plpgsql $$ BEGIN PERFORM {now()}; END $$",
 	`SELECT '\', {now()}, E'\', now()'`,
 	"DO $$ now()",
+	"CREATE MATERIALIZED VIEW v AS SELECT now(); SELECT {now()}",
 	"CREATE FUNCTION now() RETURNS int AS 'SELECT ''1'''; COPY t TO STDOUT NULL AS $$now()$$",
 }
 
@@ -31,6 +32,9 @@ func TestReplaceClock(t *testing.T) {
 		replaced := replaceClock(braces.ReplaceAllString(want, ""), false).SQL
 		if got := replacement.ReplaceAllString(replaced, "{$1}"); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
+		}
+		if got := RestoreClock(replaced); got != braces.ReplaceAllString(want, "") {
+			t.Errorf("restored %s\nfrom     %s", got, want)
 		}
 	}
 	const escaped = `SELECT 'it\'s now()'`

@@ -15,6 +15,7 @@ import (
 
 // appServers are the real servers of an application.
 type appServers struct {
+	urls    []string
 	servers []backend.Server
 	// named maps the IP addresses of servers to the addresses in their URLs, because pgx resolves
 	// a host before it dials.
@@ -25,7 +26,7 @@ type appServers struct {
 }
 
 func newAppServers(ctx context.Context, urls []string) (*appServers, error) {
-	s := &appServers{named: map[string]string{}}
+	s := &appServers{urls: urls, named: map[string]string{}}
 	for _, url := range urls {
 		if err := s.add(ctx, url); err != nil {
 			return nil, fmt.Errorf("App.Real: %w", err)
@@ -91,7 +92,7 @@ func (s *appServers) disconnect() {
 
 func (s *appServers) close() error {
 	s.disconnect()
-	return s.monitor.Close()
+	return errors.Join(s.monitor.Close(), backend.RestoreDefinitions(s.urls))
 }
 
 // appNetwork also knows the servers by their IP addresses.
