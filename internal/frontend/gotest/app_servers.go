@@ -23,6 +23,8 @@ type appServers struct {
 	monitor backend.SQLMonitor
 	network *backend.Network // of the latest run
 	dialed  atomic.Bool      // by a worker
+	// refused is the address of the first dial that was stopped, or nil.
+	refused atomic.Pointer[string]
 }
 
 func newAppServers(ctx context.Context, urls []string) (*appServers, error) {

@@ -1,0 +1,93 @@
+//go:build linux
+
+package goapi
+
+import (
+	"context"
+	"net"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+)
+
+// otherServerVariable has the address of a server that holdfast is not given.
+const otherServerVariable = "HOLDFAST_TEST_OTHER_SERVER"
+
+// dialingLock is granted without a simulated node. It connects to a server of its own, unless the address is empty.
+type dialingLock struct{ address string }
+
+func (l dialingLock) Acquire(context.Context) (holdfast.Lease, error) {
+	if l.address != "" {
+		if _, err := net.Dial("tcp", l.address); err != nil {
+			os.Exit(1)
+		}
+	}
+	return l, nil
+}
+
+func (dialingLock) Release(context.Context) error { return nil }
+
+func TestOwnConnection(t *testing.T) {
+	address := os.Getenv(otherServerVariable)
+	if address == "" {
+		needs.NotApplicable(t, "TestOwnConnectionsAreRefused runs it")
+	}
+	for name, lock := range map[string]dialingLock{"lock": {address}, "nodeless": {}} {
+		t.Run(name, func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{New: func(holdfast.Env) (holdfast.Lock, error) { return lock, nil }})
+		})
+	}
+	for name, connect := range map[string]func(context.Context){
+		"redis":   func(ctx context.Context) { redis.NewClient(&redis.Options{Addr: address}).Incr(ctx, "charges") },
+		"context": func(ctx context.Context) { _, _ = new(net.Dialer).DialContext(ctx, "tcp", address) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := counter(false)
+			work := a.Worker
+			a.Worker = func(ctx context.Context, env holdfast.AppEnv) error { connect(ctx); return work(ctx, env) }
+			holdfast.Check(t, a)
+		})
+	}
+}
+
+func TestOwnConnectionsAreRefused(t *testing.T) {
+	server, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	address := server.Addr().String()
+	for _, c := range []struct{ name, inProcess, reason string }{
+		{"lock", "", address},
+		{"nodeless", "1", "no command reached a simulated node"},
+		{"redis", "", address},
+		{"context", "1", address},
+	} {
+		cmd := exec.Command(os.Args[0], "-test.run=^TestOwnConnection$/^"+c.name+"$", "-test.timeout=1m")
+		cmd.Env = append(os.Environ(), otherServerVariable+"="+address, "HOLDFAST_IN_PROCESS="+c.inProcess)
+		out, err := cmd.CombinedOutput()
+		if err == nil || !strings.Contains(string(out), "UNKNOWN") || !strings.Contains(string(out), c.reason) {
+			t.Errorf("%s: %v, want UNKNOWN with %q in\n%s", c.name, err, c.reason, out)
+		}
+	}
+	// Connections are accepted in order, so this one is the first unless another has arrived.
+	last, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer last.Close()
+	first, err := server.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer first.Close()
+	if first.RemoteAddr().String() != last.LocalAddr().String() {
+		t.Error("a connection has reached the server")
+	}
+}
