@@ -1,0 +1,41 @@
+package process
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestForeignWrite(t *testing.T) {
+	for request, want := range map[string]string{
+		"set own:a token NX PX 5":  "",
+		"GET billing":              "",
+		"client setname c1":        "",
+		"MSET own:a 1 own:b 2":     "",
+		"BLPOP own:a 0":            "",
+		"EVALSHA 1f 1 own:a token": "",
+		"EVALSHA 1f 0 own:a":       "",
+		"PUBLISH released own:a":   "",
+		"SET billing own:a":        "SET billing",
+		"DEL own:a billing":        "DEL billing",
+		"MSET own:a 1 billing 2":   "MSET billing",
+		"RENAME own:a billing":     "RENAME billing",
+		"EVALSHA 1f 9 own:a fence": "EVALSHA fence",
+		"EVALSHA 1f 0 billing":     "EVALSHA ",
+		"NEWCOMMAND billing own:a": "NEWCOMMAND billing",
+		"CONFIG SET maxmemory 1":   "CONFIG SET",
+		"FLUSHALL":                 "FLUSHALL ",
+		"EVAL":                     "EVAL ",
+
+		"EVAL redis.call('get','config') 1 own:a":           "",
+		"EVAL redis.call('incr','fence:'..KEYS[1]) 1 own:a": "",
+		"SCRIPT LOAD redis.call('incr','fence')":            "a script with INCR fence",
+	} {
+		got := ""
+		if write := foreignWrite(strings.Fields(request), "own:"); write != nil {
+			got = write.Command + " " + write.Key
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", request, got, want)
+		}
+	}
+}
