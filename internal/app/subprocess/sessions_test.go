@@ -65,7 +65,7 @@ holder.execute('SELECT pg_advisory_lock(7)')`
 			"query(f'SELECT pg_cancel_backend(0) OR pg_backend_pid() = {db.info.backend_pid}')", "True", "repeats",
 		},
 		"a reply that differs": {
-			storetest.Postgres, withPsycopg + "began = query('SELECT now()::text')",
+			storetest.Postgres, withPsycopg + "began = query('SELECT now()::text FROM pg_class LIMIT 1')",
 			"query(f\"SELECT backend_start < '{began}' FROM pg_stat_activity WHERE pid = pg_backend_pid()\")",
 			"True", "repeats",
 		},
@@ -127,7 +127,8 @@ func TestAQueryThatDependsOnTheRealClockOfTheDatabaseIsRemarked(t *testing.T) {
 	}{
 		"virtual":       {storetest.Postgres, withPsycopg, "SELECT now() > 'epoch'", 0},
 		"real":          {storetest.Postgres, withPsycopg, long + "clock_timestamp() > 'epoch'", 1},
-		"no comparison": {storetest.Postgres, withPsycopg, "SELECT clock_timestamp() IS NULL", 0},
+		"no comparison": {storetest.Postgres, withPsycopg, "SELECT clock_timestamp() IS NULL FROM pg_class LIMIT 1", 0},
+		"the time":      {storetest.MariaDB, withPyMySQL, "SELECT now()", 1},
 		"MariaDB":       {storetest.MariaDB, withPyMySQL, "SELECT now() > 0", 1},
 	} {
 		a := buildWithDatabase(t, c.server(t), c.startup, `str(query("`+c.sql+`"))`)

@@ -37,6 +37,23 @@ func (d dialect) comparesClock(text string) bool {
 	})
 }
 
+// asksForTime reports whether a query is a SELECT of the clock without a table.
+func (d dialect) asksForTime(text string) bool {
+	depth, isFirst, hasClock := 0, true, false
+	for t := range d.tokens(text) {
+		switch {
+		case isFirst && !t.is("SELECT"), depth == 0 && t.is("FROM"):
+			return false
+		case t.is("("):
+			depth++
+		case t.is(")"):
+			depth--
+		}
+		isFirst, hasClock = false, hasClock || readsClock(t, text)
+	}
+	return hasClock
+}
+
 // hasClockComparison passes each string in dollar quotes to inBody, because it may be the body of a function.
 func (d dialect) hasClockComparison(text string, inBody func(string) bool) bool {
 	// expression is the current one at a level of parentheses. hadClock also covers the earlier ones at that level.

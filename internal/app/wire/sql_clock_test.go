@@ -27,3 +27,17 @@ func TestComparesClock(t *testing.T) {
 		}
 	}
 }
+
+func TestAsksForTime(t *testing.T) {
+	for sql, want := range map[string]bool{
+		"SELECT now()":                      true,
+		"SELECT extract(epoch FROM now())":  true,
+		"SELECT 'now()'":                    false,
+		"SELECT now() FROM jobs":            false,
+		"INSERT INTO log (at) SELECT now()": false,
+	} {
+		if got := (dialect{}).asksForTime(sql); got != want {
+			t.Errorf("%s: %v", sql, got)
+		}
+	}
+}

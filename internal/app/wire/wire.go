@@ -28,7 +28,8 @@ type Request struct {
 	// Op is what the request does. Its objects are the first keys that it names, or the first
 	// tables in upper case. It has no outcome.
 	Op trace.Op
-	// ComparesClock is true if a query compares a time with the database's clock. Clock has all its uses of that clock.
+	// ComparesClock is true if a query compares a time with the database's clock, or asks for its time. Clock has all its
+	// uses of that clock.
 	ComparesClock bool
 	Clock         trace.ClockUse
 	// Parameters is a checksum of the values for its prepared statements.
