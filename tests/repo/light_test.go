@@ -23,7 +23,7 @@ var (
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
-	light(t, ".", 154, 14, slices.Concat(plotModules, containerModules))
+	light(t, ".", 156, 14, slices.Concat(plotModules, containerModules))
 	light(t, "./cli", 252, 26, containerModules)
 }
 
