@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/orders"
@@ -117,14 +118,22 @@ func testVirtualClock(t *testing.T, l ledger) {
 			t.Errorf("step %d, %s: got %v, want %v", i+1, step.query, got[i], want)
 		}
 	}
-	const changed = "(default value for column at of table jobs; function stored())"
-	if len(result.Remarks) != 1 || !strings.Contains(result.Remarks[0], changed) {
-		t.Errorf("got the remarks %q, want one about %s", result.Remarks, changed)
+	if len(result.Remarks) > 0 {
+		t.Errorf("got the remarks %q", result.Remarks)
 	}
 	var isReal bool
 	const later = "INSERT INTO jobs DEFAULT VALUES RETURNING at = now()::timestamptz(3) AND stored() = now()"
 	if err := direct.QueryRow(later).Scan(&isReal); err != nil || !isReal {
 		t.Errorf("the schema does not have the real time outside a run: %v", err)
+	}
+	// The definitions are now as a killed test leaves them.
+	if err := backend.RestoreDefinitions([]string{string(l)}); err != nil {
+		t.Fatal(err)
+	}
+	const definitions = "SELECT pg_get_expr(adbin, adrelid) || '; ' || prosrc FROM pg_attrdef, pg_proc WHERE proname = 'stored'"
+	var restored string
+	if err := direct.QueryRow(definitions).Scan(&restored); restored != "CURRENT_TIMESTAMP(3); SELECT now()" {
+		t.Errorf("restored %q, %v", restored, err)
 	}
 }
 
