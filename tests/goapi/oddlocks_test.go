@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -121,20 +120,7 @@ func number() string { return fmt.Sprint(10_000_000_000 + rand.Int64N(1_000_000_
 
 func word() string { return fmt.Sprintf("token-%x", rand.Int64()) }
 
-// local does not use Redis at all.
-type local struct{ held *sync.Mutex }
-
-func (l local) Acquire(context.Context) (holdfast.Lease, error) {
-	if !l.held.TryLock() {
-		return nil, holdfast.ErrNotObtained
-	}
-	return l, nil
-}
-
-func (l local) Release(context.Context) error { l.held.Unlock(); return nil }
-
-// TestOddLocks verifies that an unusual but sound lock is not accused, and that one which never asks a
-// server is.
+// TestOddLocks verifies that an unusual but sound lock is not accused.
 func TestOddLocks(t *testing.T) {
 	plain := func(env holdfast.Env) string { return "odd:" + env.Name }
 	hashed := func(env holdfast.Env) string { return fmt.Sprintf("odd:%x", sha1.Sum([]byte(env.Name))) }
@@ -143,31 +129,21 @@ func TestOddLocks(t *testing.T) {
 			return &odd{client: redis.NewClient(env.Nodes[0].Options()), key: key(env), ttl: env.TTL, token: token, ask: ask}, nil
 		}
 	}
-	var mu sync.Mutex
 	for _, tt := range []struct {
 		name string
 		new  func(holdfast.Env) (holdfast.Lock, error)
-		want map[string]string // by scenario: each violation as check and kind
 	}{
-		{"tokens that are words", build(plain, word, askSet), nil},
-		{"tokens that look like numbers", build(plain, number, askSet), nil},
-		{"a number in a hash", build(plain, number, askScript(askField, true)), nil},
-		{"a list", build(plain, word, askScript(askList, true)), nil},
-		{"a key that its script does not declare", build(plain, word, askScript(askBare, false)), nil},
-		{"a key without the lock's name", build(hashed, word, askSet), nil},
-		{"a note beside its key", build(plain, word, askScript(askNoted, true)), nil},
-		{"a key that stays", build(plain, word, askScript(askKept, true)), nil},
-		{"no Redis", func(holdfast.Env) (holdfast.Lock, error) { return local{&mu}, nil }, map[string]string{"calm": "[lease: never-there]"}},
+		{"tokens that are words", build(plain, word, askSet)},
+		{"tokens that look like numbers", build(plain, number, askSet)},
+		{"a number in a hash", build(plain, number, askScript(askField, true))},
+		{"a list", build(plain, word, askScript(askList, true))},
+		{"a key that its script does not declare", build(plain, word, askScript(askBare, false))},
+		{"a key without the lock's name", build(hashed, word, askSet)},
+		{"a note beside its key", build(plain, word, askScript(askNoted, true))},
+		{"a key that stays", build(plain, word, askScript(askKept, true))},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			for scenario, usual := range map[string]string{"calm": "[]", "slow-work": "[exclusion: overrun updates: lost-update]"} {
-				want, ok := tt.want[scenario]
-				if !ok && tt.want != nil {
-					continue
-				}
-				if !ok {
-					want = usual
-				}
+			for scenario, want := range map[string]string{"calm": "[]", "slow-work": "[exclusion: overrun updates: lost-update]"} {
 				if got := fmt.Sprint(violations(t, holdfast.Config{Scenarios: []string{scenario}, New: tt.new})); got != want {
 					t.Errorf("%s: %s, want %s", scenario, got, want)
 				}

@@ -40,7 +40,8 @@ func TestOwnConnection(t *testing.T) {
 	}
 	for name, lock := range map[string]dialingLock{"lock": {address}, "nodeless": {}} {
 		t.Run(name, func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{New: func(holdfast.Env) (holdfast.Lock, error) { return lock, nil }})
+			build := func(holdfast.Env) (holdfast.Lock, error) { return lock, nil }
+			holdfast.TestWith(t, holdfast.Config{New: build, Scenarios: []string{"calm"}, Seeds: 1})
 		})
 	}
 	for name, connect := range map[string]func(context.Context){
@@ -63,17 +64,18 @@ func TestOwnConnectionsAreRefused(t *testing.T) {
 	}
 	defer server.Close()
 	address := server.Addr().String()
-	for _, c := range []struct{ name, inProcess, reason string }{
-		{"lock", "", address},
-		{"nodeless", "1", "no command reached a simulated node"},
-		{"redis", "", address},
-		{"context", "1", address},
+	for _, c := range []struct{ name, inProcess, verdict, reason string }{
+		{"lock", "", "UNKNOWN", address},
+		{"nodeless", "", "FAILED", "without asking the server"},
+		{"nodeless", "1", "UNKNOWN", "no command reached a simulated node"},
+		{"redis", "", "UNKNOWN", address},
+		{"context", "1", "UNKNOWN", address},
 	} {
 		cmd := exec.Command(os.Args[0], "-test.run=^TestOwnConnection$/^"+c.name+"$", "-test.timeout=1m")
 		cmd.Env = append(os.Environ(), otherServerVariable+"="+address, "HOLDFAST_IN_PROCESS="+c.inProcess)
 		out, err := cmd.CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "UNKNOWN") || !strings.Contains(string(out), c.reason) {
-			t.Errorf("%s: %v, want UNKNOWN with %q in\n%s", c.name, err, c.reason, out)
+		if err == nil || !strings.Contains(string(out), c.verdict) || !strings.Contains(string(out), c.reason) {
+			t.Errorf("%s: %v, want %s with %q in\n%s", c.name, err, c.verdict, c.reason, out)
 		}
 	}
 	// Connections are accepted in order, so this one is the first unless another has arrived.
