@@ -47,19 +47,22 @@ func (o *overlaps) addExcess(active []span, last span, permits int) {
 	slices.SortStableFunc(all, func(a, b *facts.Acquisition) int { return cmp.Compare(a.DoneIndex, b.DoneIndex) })
 	o.pairs[key] = true
 	kind := Overrun
-	if permitsOvercommitted(all, permits) {
+	if permitsOvercommitted(all, last.a, permits) {
 		kind = Broken
 	}
 	o.note(kind, func() Found { return o.facts.permitViolation(kind, all, permits, both) })
 }
 
-// permitsOvercommitted reports whether more guaranteed leases overlap than there are permits.
-func permitsOvercommitted(all []*facts.Acquisition, permits int) bool {
+// permitsOvercommitted reports whether more guaranteed leases overlap than there are permits, during a lease of the
+// newest holder. An earlier excess among the others is a violation of its own.
+func permitsOvercommitted(all []*facts.Acquisition, newest *facts.Acquisition, permits int) bool {
 	var leases []facts.Interval
 	for _, a := range all {
 		leases = append(leases, a.Guaranteed...)
 	}
-	return slices.ContainsFunc(facts.Deep(leases, permits+1), func(in facts.Interval) bool { return in.From < in.To })
+	return slices.ContainsFunc(facts.Deep(leases, permits+1), func(in facts.Interval) bool {
+		return in.From < in.To && slices.ContainsFunc(newest.Guaranteed, in.Overlaps)
+	})
 }
 
 // permitViolation describes too many holders, which must be in grant order.

@@ -144,9 +144,11 @@ var exemptions = []Exemption{{
 	applies: func(v violation) bool { return v.Kind == checker.OverAtGrant && v.has(impl.AbilityUntil) },
 }, {
 	Name: "unfenced-write", Severity: checks.Limit,
-	Title:   "a write that is sent or arrives after its lease overwrites the next holder's",
-	Reason:  "only a resource that checks fencing tokens can reject a late write",
-	applies: func(v violation) bool { return v.check == checks.Updates && !v.followsBug() && v.wroteLate() },
+	Title:  "a write that is sent or arrives after its lease overwrites the next holder's",
+	Reason: "only a resource that checks fencing tokens can reject a late write",
+	applies: func(v violation) bool {
+		return v.check == checks.Updates && !v.followsBug() && !v.escapedFencing() && v.wroteLate()
+	},
 }, {
 	Name: "lock-order", Severity: checks.Limit,
 	Title:   "callers that take two locks in opposite orders wait for each other",
