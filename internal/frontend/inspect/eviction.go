@@ -16,7 +16,7 @@ func evictionPolicy(info *redis.InfoCmd) string {
 	return policy
 }
 
-// EvictionWarnings returns a warning for each node that can evict the key of a held lock.
+// EvictionWarnings returns a warning for each node that can evict the key of a held lock, or does not reveal that.
 func EvictionWarnings(findings []Finding) (warnings []string) {
 	if len(findings) == 0 {
 		return nil
@@ -24,6 +24,10 @@ func EvictionWarnings(findings []Finding) (warnings []string) {
 	for _, s := range findings[0].Nodes {
 		if s.EvictionPolicy != "" {
 			warnings = append(warnings, s.Node+" has maxmemory-policy "+s.EvictionPolicy+": at its memory limit it can evict a held lock; use noeviction")
+		}
+		if s.NoInfo {
+			warnings = append(warnings,
+				s.Node+" did not answer INFO: it is not known whether it can evict a held lock, or is a replica")
 		}
 	}
 	return warnings
