@@ -16,8 +16,10 @@ func armedStrike() []history.Event {
 
 func TestCommandsBehindAStrikeAfterTheHealing(t *testing.T) {
 	refused := join(invoke(40, "c1", history.Acquire, 2), fail(41, "c1", history.Acquire, 2))
-	cleanup := join(gone(46, "n1", "c1", "EVALSHA"), gone(46.1, "n1", "c1", "EVALSHA"), gone(46.2, "n1", "c1", "EVALSHA"))
-	early := join(invoke(3.1, "c1", history.Acquire, 1), gone(9.1, "n1", "c1", "GET"), fail(9.2, "c1", history.Acquire, 1))
+	cleanup := join(gone(46, "n1", "c1", "EVALSHA"), gone(46.1, "n1", "c1", "EVALSHA"),
+		gone(46.2, "n1", "c1", "EVALSHA"))
+	early := join(invoke(3.1, "c1", history.Acquire, 1), gone(9.1, "n1", "c1", "GET"),
+		fail(9.2, "c1", history.Acquire, 1))
 	try(t, checks.Load, []trial{
 		{name: "it has delayed them", want: Pass, history: basicHistory(join(armedStrike(), refused, cleanup)...)},
 		{name: "it has met an earlier command", want: Violation, kind: AfterRelease, ops: []int{8, 9, 10},
