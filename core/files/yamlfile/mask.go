@@ -15,6 +15,8 @@ const (
 	maskedColon        = "\ufdd1" // It would start a map in [serve, :8080].
 	maskedBang         = "\ufdd2" // It would be dropped from ! grep x, as an empty tag.
 	maskedBackslash    = "\ufdd3" // JSON's escapes of a slash and of a surrogate pair would be refused.
+	// These would end a line, even in a comment.
+	maskedNextLine, maskedLineSeparator, maskedParagraphSeparator = "\ufdd4", "\ufdd5", "\ufdd6"
 )
 
 var (
@@ -24,14 +26,20 @@ var (
 	// jsonEscape also matches an escaped backslash, which could otherwise seem to begin an escape.
 	jsonEscape = regexp.MustCompile(`\\[\\/]|(\\u[dD][89a-fA-F][[:xdigit:]]{2}){2}`)
 
-	unmasker = strings.NewReplacer(maskedQuestionMark, "?", maskedColon, ":", maskedBang, "!", maskedBackslash, `\`)
+	// explicitKey matches a question mark that does begin a key.
+	explicitKey = regexp.MustCompile(`(?m)(^[ -]*|[{,] *)` + maskedQuestionMark + ` `)
+
+	masker = strings.NewReplacer("?", maskedQuestionMark,
+		"\u0085", maskedNextLine, "\u2028", maskedLineSeparator, "\u2029", maskedParagraphSeparator)
+	unmasker = strings.NewReplacer(maskedQuestionMark, "?", maskedColon, ":", maskedBang, "!", maskedBackslash, `\`,
+		maskedNextLine, "\u0085", maskedLineSeparator, "\u2028", maskedParagraphSeparator, "\u2029")
 )
 
 // mask prepares a file for the parser. It also replaces invalid UTF-8, so that a comment may be in any encoding.
 func mask(text string) string {
 	text = strings.ToValidUTF8(text, "\ufffd")
 	text = version.ReplaceAllString(text, "%YAML 1.1")
-	text = strings.ReplaceAll(text, "?", maskedQuestionMark)
+	text = explicitKey.ReplaceAllString(masker.Replace(text), "${1}? ")
 	text = leadingColon.ReplaceAllString(text, "${1}"+maskedColon+"${2}")
 	text = loneBang.ReplaceAllString(text, maskedBang+"${1}")
 	return jsonEscape.ReplaceAllStringFunc(text, func(escape string) string {

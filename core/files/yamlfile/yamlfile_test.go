@@ -21,6 +21,10 @@ func TestValues(t *testing.T) {
 		"%YAML 1.2\n---\na # caf\xe9\n---\n":      `"a"`,
 		"[&x {a: 1}, *x]":                         `[{"a":1},{"a":1}]`,
 
+		"a: 1 # b\u2028c: 2\n": `{"a":1}`,
+		"a: x\u0085y\n":        "{\"a\":\"x\u0085y\"}",
+		"? a\n: {? b : c}\n":   `{"a":{"b":"c"}}`,
+
 		"a: python3\tlock.py\n":  `{"a":"python3\tlock.py"}`,
 		"a: 1\t0\n":              `{"a":"1\t0"}`,
 		"a: x \t y\t# comment\n": `{"a":"x \t y"}`,
@@ -47,7 +51,7 @@ func TestErrorsHaveTheirLine(t *testing.T) {
 	for rest, want := range map[string]string{
 		" for: 2m":             "line 5: invalid YAML",
 		"   for: 2m":           "line 5: invalid YAML",
-		"\tfor: 2m":            "line 5: invalid YAML",
+		"\tfor: 2m":            "line 5: invalid YAML: the line is indented with a tab",
 		"  for:2m":             "line 5: invalid YAML",
 		"  - a":                "line 5: invalid YAML",
 		"  a: [b":              "line 5: invalid YAML",
