@@ -282,6 +282,11 @@ func (r *Report) compareBaseline(rated []rating) {
 		f, _ := g.Finding()
 		seen = append(seen, f)
 	}
+	for _, c := range r.Cases {
+		if c.Run != nil && c.Part == 0 && r.acceptsDefects() { // a suite file's entry may name an effect of a cause
+			seen = append(seen, Findings(*c.Run)...)
+		}
+	}
 	for _, f := range r.accepted() {
 		switch {
 		case slices.ContainsFunc(seen, f.accepts):

@@ -56,6 +56,14 @@ const (
 	deleted = "ownership foreign-delete"
 )
 
+func TestAnEntryForAnEffectHasNotVanished(t *testing.T) {
+	r := evaluated(Report{Mode: ModeAuto, FailOn: checks.Bug, Baseline: accepting(entry("s", "exclusion", "broken", ""))},
+		runOf("s", deleted, "exclusion broken"))
+	if len(r.Vanished) > 0 {
+		t.Errorf("vanished, although the run shows it: %v", r.Vanished)
+	}
+}
+
 func TestExitCodes(t *testing.T) {
 	auto, found := Report{Mode: ModeAuto, FailOn: checks.Bug}, SearchPrefix+"a fault"
 	with := func(r Report, b *Baseline) Report { r.Baseline = b; return r }
