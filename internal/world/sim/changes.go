@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/core/cluster"
 )
 
 // Changes to a key are reported to transactions that watch it, subscribers to keyspace notifications,
@@ -77,7 +79,9 @@ func (n *node) dispatch(peer *replyWriter, name string, args, keys []string) {
 	if name[0] == 'Z' {
 		run = func(peer *replyWriter, args []string) { n.zset(peer, name, args) }
 	}
-	if writes := commandSpecs[name].flags&write != 0; !writes || !n.hasListeners() {
+	// WAIT must not cover anything for a write that has changed nothing, such as a refused SETNX.
+	needsComparison := n.hasListeners() || n.world.cfg.Topology == cluster.Replicated
+	if writes := commandSpecs[name].flags&write != 0; !writes || !needsComparison {
 		n.isDirty = n.isDirty || writes // only a comparison would show that it changes nothing
 		run(peer, args)
 		return
