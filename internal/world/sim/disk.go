@@ -35,7 +35,12 @@ func (d *disk) sync(now time.Time) {
 	if now.Sub(d.at) < fsyncEvery {
 		return
 	}
+	d.flush()
+	d.at = d.at.Add(now.Sub(d.at).Truncate(fsyncEvery))
+}
+
+// flush makes the pending writes durable.
+func (d *disk) flush() {
 	maps.Copy(d.synced, d.pending)
 	clear(d.pending)
-	d.at = d.at.Add(now.Sub(d.at).Truncate(fsyncEvery))
 }

@@ -6,9 +6,11 @@ import (
 )
 
 // WAITAOF waits until a connection's writes are on disk. Every node syncs its append-only file at each full
-// second of the run, whether or not a restart later needs that file; see [disk].
+// second of the run, whether or not a restart later needs that file; see [disk]. As in Redis, a node whose
+// latest fsync is a second old does not keep the request waiting:
 //
-//	0.3   SET, WAITAOF 1 0 0
+//	0.3   SET, WAITAOF 1 0 0; the node syncs, and replies
+//	0.4   SET, WAITAOF 1 0 0
 //	1.0   the node syncs, and replies
 
 // waitForDisks implements WAITAOF. In a script or a transaction, it does not wait.
@@ -32,6 +34,9 @@ func (n *node) waitForDisks(peer *replyWriter, args []string, nested bool) {
 		return
 	}
 	s := n.session
+	if mayWait := !nested && !s.executing; mayWait && local == 1 && !n.hasSynced(s.wroteAt) {
+		n.syncIfIdle()
+	}
 	w := &waiter{
 		s: s, name: "WAITAOF", args: args, until: until,
 		local: int(local), replicas: int(replicas), change: s.wroteChange, wroteAt: s.wroteAt,
@@ -42,6 +47,28 @@ func (n *node) waitForDisks(peer *replyWriter, args []string, nested bool) {
 	}
 	n.hold(w)
 	n.watchDisks(w)
+}
+
+// noteWrite records a write for [node.syncIfIdle].
+func (n *node) noteWrite(at time.Time) {
+	if !n.wroteAt.IsZero() && n.hasSynced(n.wroteAt) {
+		n.syncedAt = n.fsyncAfter(n.wroteAt)
+	}
+	n.wroteAt = at
+}
+
+// syncIfIdle puts all writes on disk at once, unless the latest fsync is less than a second old.
+func (n *node) syncIfIdle() {
+	if time.Since(n.syncedAt) < fsyncEvery {
+		return
+	}
+	n.wroteAt, n.syncedAt = time.Time{}, time.Now()
+	for _, s := range n.connected {
+		s.wroteAt = time.Time{}
+	}
+	if n.disk != nil {
+		n.disk.flush()
+	}
 }
 
 // fsyncAfter returns when a write at a time is on disk. Each node has an instant of its own.
