@@ -80,9 +80,12 @@ func inResp2(s string) (value, rest string) {
 // describeCommands implements COMMAND.
 func (n *node) describeCommands(peer *replyWriter, args []string, _ bool) {
 	all, wanted := commandInfos(), []string(nil)
+	if n.isOld() {
+		all = all[:len(all)-len(newerCommandNames())]
+	}
 	switch {
 	case len(args) == 2 && strings.EqualFold(args[1], "COUNT"):
-		peer.WriteInt(len(commandSpecs))
+		peer.WriteInt(len(all))
 		return
 	case len(args) == 2 && strings.EqualFold(args[1], "DOCS"):
 		// redis-cli asks for its help texts before it reads commands from a pipe, and works without them.

@@ -128,7 +128,8 @@ func TestSameRepliesAsNewerServers(t *testing.T) {
 						rt.Fatal(d)
 					}
 				})
-				if unknown := p.node.world.Unsimulated(); len(unknown) > 0 {
+				isRejectedOption := func(what string) bool { return strings.Contains(what, " ") } // by the server too
+				if unknown := slices.DeleteFunc(p.node.world.Unsimulated(), isRejectedOption); len(unknown) > 0 {
 					t.Errorf("not simulated: %q", unknown)
 				}
 				t.Logf("%d replies compared", p.compared)

@@ -66,11 +66,13 @@ func (n *node) currentErrorState() int {
 
 // lookupCommand returns the spec of a request's command, and an error message if the request is invalid.
 func (n *node) lookupCommand(name string, args []string, nested bool) (c commandSpec, problem string) {
-	c, known := find(name, args)
+	c, known := n.find(name, args)
 	if problem = c.problem(known, args, nested); problem == "" {
 		return c, ""
 	}
-	if what := newerFeature(name, args); what != "" {
+	if known {
+		n.noteUnknownOption(name, args, c, problem)
+	} else if what := unknownFeature(name, args); what != "" && !n.isOld() {
 		return c, n.world.recordUnsimulated(what)
 	}
 	return c, problem

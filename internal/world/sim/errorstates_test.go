@@ -156,7 +156,7 @@ func (tc errorCase) compare(t *testing.T, real *realRedis, requests [][]string) 
 		text = fmt.Sprint(real.dial(t).query(t, tc.sample...))
 		return strings.HasPrefix(text, tc.word+" ")
 	})
-	n = nodeIn(t, text)
+	n = nodeIn(t, text, real.isOld)
 	for _, args := range requests {
 		want := strings.HasPrefix(fmt.Sprint(real.dial(t).query(t, args...)), text)
 		got := strings.HasPrefix(string(n.newSession("c1").feed(string(encode(args))).reply), "-"+text)

@@ -60,7 +60,8 @@ func (n *node) introduce(peer *replyWriter) {
 	}
 	peer.WriteMapLen(7)
 	for _, word := range []any{
-		"server", "redis", "version", redisVersion, "proto", proto, "id", n.session.id, "mode", "standalone", "role", role, "modules",
+		"server", "redis", "version", n.version().text, "proto", proto, "id", n.session.id,
+		"mode", "standalone", "role", role, "modules",
 	} {
 		if number, ok := word.(int); ok {
 			peer.WriteInt(number)
@@ -70,9 +71,6 @@ func (n *node) introduce(peer *replyWriter) {
 	}
 	peer.WriteLen(0)
 }
-
-// redisVersion is the version of Redis that the node imitates.
-const redisVersion = "7.0.15"
 
 // setName sets a connection's name, or returns an error message if the name is invalid.
 func setName(peer *replyWriter, name string) (problem string) {
@@ -108,7 +106,7 @@ func (n *node) reset(peer *replyWriter, _ []string, _ bool) {
 	peer.WriteInline("RESET")
 }
 
-// client implements CLIENT. SETINFO, NO-TOUCH and MAINT_NOTIFICATIONS are newer than Redis 7.0.
+// client implements CLIENT.
 func (n *node) client(peer *replyWriter, args []string, _ bool) {
 	problem := ""
 	switch sub := strings.ToUpper(args[1]); sub {
@@ -128,7 +126,9 @@ func (n *node) client(peer *replyWriter, args []string, _ bool) {
 		if problem = setName(peer, args[2]); problem == "" {
 			peer.WriteOK()
 		}
-	case "NO-EVICT": // clients are never evicted
+	case "SETINFO": // only CLIENT LIST would show it
+		peer.WriteOK()
+	case "NO-EVICT", "NO-TOUCH": // clients are never evicted, and keys not by their last use
 		if !strings.EqualFold(args[2], "ON") && !strings.EqualFold(args[2], "OFF") {
 			problem = errSyntax
 			break

@@ -134,7 +134,7 @@ func TestSettingsAreRedis(t *testing.T) {
 	}
 }
 
-// COMMAND describes each command as Redis does, in unspecified order, and then those of newer servers.
+// COMMAND describes each command as Redis does, in unspecified order.
 func TestCommandIsAsInRedis(t *testing.T) {
 	for _, protocol := range []string{"2", "3"} {
 		p := newPair(t)
@@ -152,21 +152,9 @@ func TestCommandIsAsInRedis(t *testing.T) {
 				return words
 			}
 			got := p.sess.feed(string(encode(args))).reply
-			if len(args) <= 2 {
-				got = withoutNewerCommands(got, protocol)
-			}
 			if len(got) < 100 || !slices.Equal(parts(got), parts(want)) {
 				t.Errorf("%q with RESP%s: %d bytes, in Redis %d", args, protocol, len(got), len(want))
 			}
 		}
 	}
-}
-
-func withoutNewerCommands(reply []byte, protocol string) []byte {
-	newer, suffix := unpackCommands(recordedNewer), ""
-	for _, c := range newer {
-		suffix += map[string]string{"2": c.resp2, "3": c.resp3}[protocol]
-	}
-	body := strings.TrimPrefix(string(reply), fmt.Sprintf("*%d", len(commandSpecs)))
-	return fmt.Appendf(nil, "*%d%s", len(commandSpecs)-len(newer), strings.TrimSuffix(body, suffix))
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-var updateNewer = flag.Bool("update-newer", false, "record newer.txt and command_newer.resp3.gz from the servers")
+var updateNewer = flag.Bool("update-newer", false, "record command_newer.resp3.gz from the servers")
 
 // newerCommandsOf returns the simulated commands that Redis 7.0 lacks and that follow this server.
 func newerCommandsOf(version string) []string {
@@ -32,67 +32,41 @@ func newerCommands() []string {
 	return append(newerCommandsOf(needs.NewestRedis), newerCommandsOf(needs.NewestValkey)...)
 }
 
-// notListed are the newer features that need no line. Clients send the first two on every connection and ignore an
-// error, and the others are simulated.
-var notListed = []string{"CLIENT|SETINFO", "CLIENT|CAPA", "SET IFEQ", "SET IFNE", "SET IFDEQ", "SET IFDNE"}
-
-// TestNewerFeaturesAreCurrent compares newer.txt with what the newest servers have beyond Redis 7.0.
-func TestNewerFeaturesAreCurrent(t *testing.T) {
-	old := featuresOf(t, startRedis(t, epoch))
-	var want []string
-	for _, version := range []string{needs.NewestRedis, needs.NewestValkey} {
-		for feature := range featuresOf(t, startServer(t, needs.Redis(t, version), epoch)) {
-			command, option, _ := strings.Cut(feature, " ")
-			parent, _, isSubcommand := strings.Cut(command, "|")
-			_, isSimulated := commandSpecs[feature]
-			isPartOfNewCommand := option != "" && !old[command] || isSubcommand && !old[parent]
-			if !old[feature] && !isSimulated && !isPartOfNewCommand && !slices.Contains(notListed, feature) {
-				want = append(want, feature)
-			}
+// The node reports the version whose commands it has, and accepts what the clients of that version send first.
+func TestVersionIsThatOfTheNewestRedis(t *testing.T) {
+	p := pairWith(t, startServer(t, needs.Redis(t, needs.NewestRedis), epoch, "--appendonly", "yes"))
+	for line := range strings.Lines(`EVAL return{redis.REDIS_VERSION,redis.REDIS_VERSION_NUM} 0
+		CLIENT SETINFO LIB-NAME x
+		CLIENT NO-TOUCH ON
+		CLIENT MAINT_NOTIFICATIONS ON
+		CONFIG GET appendonly`) {
+		if d := p.do(strings.Fields(line)...); d != "" {
+			t.Error(d)
 		}
 	}
-	slices.Sort(want)
-	text := strings.Join(slices.Compact(want), "\n") + "\n"
-	if *updateNewer {
-		record(t, "newer.txt", []byte(text))
-	} else if text != newerFeatures {
-		t.Errorf("newer.txt is not current: run this test with -update-newer. The servers have:\n%s", text)
+	for _, command := range []string{"HELLO", "INFO"} {
+		reply := string(p.sess.feed(string(encode([]string{command}))).reply)
+		if want := strings.TrimPrefix(needs.NewestRedis, "redis-") + "\r\n"; !strings.Contains(reply, want) {
+			t.Errorf("%s does not report %q: %.200q", command, want, reply)
+		}
 	}
 }
 
-// featuresOf returns a server's commands, subcommands and options, in the format of newer.txt.
-func featuresOf(t *testing.T, server *realRedis) map[string]bool {
-	features := map[string]bool{}
-	var addOptions func(command string, arguments any)
-	addOptions = func(command string, arguments any) {
-		list, _ := arguments.([]any)
-		for _, argument := range list {
-			if token, ok := asMap(argument)["token"].(string); ok {
-				features[command+" "+strings.ToUpper(token)] = true
-			}
-			addOptions(command, asMap(argument)["arguments"])
+// An old node rejects the newer commands as Redis 7.0 does.
+func TestOldNodeLacksNewerCommands(t *testing.T) {
+	p := newPair(t)
+	requests := [][]string{{"SET", "k", "v", "IFEQ", "w"}, {"COMMAND", "COUNT"}, {"INCREX", "k"}}
+	for _, name := range newerCommands() {
+		requests = append(requests, []string{name, "k"}, []string{"EVAL", "return redis.pcall(ARGV[1], 'k')", "0", name})
+	}
+	for _, args := range requests {
+		if d := p.do(args...); d != "" {
+			t.Error(d)
 		}
 	}
-	var addCommands func(docs any)
-	addCommands = func(docs any) {
-		for name, doc := range asMap(docs) {
-			features[strings.ToUpper(name)] = true
-			addOptions(strings.ToUpper(name), asMap(doc)["arguments"])
-			addCommands(asMap(doc)["subcommands"])
-		}
+	if unknown := p.node.world.Unsimulated(); len(unknown) > 0 {
+		t.Errorf("not simulated: %q", unknown)
 	}
-	addCommands(server.dial(t).query(t, "COMMAND", "DOCS"))
-	return features
-}
-
-// asMap converts a reply that alternates between names and values.
-func asMap(reply any) map[string]any {
-	list, _ := reply.([]any)
-	all := map[string]any{}
-	for pair := range slices.Chunk(list, 2) {
-		all[fmt.Sprint(pair[0])] = pair[1]
-	}
-	return all
 }
 
 func record(t *testing.T, file string, content []byte) {

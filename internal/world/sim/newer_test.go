@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestFeaturesOfLaterServers: what Valkey or Redis 7.2 to 8 would run is reported by name. A
-// script that fails on every server is not.
+// TestFeaturesOfLaterServers: what a later server may run is reported by name. A request that
+// fails on every server is not, and neither is the probing of a client that connects.
 func TestFeaturesOfLaterServers(t *testing.T) {
 	eval := func(script string) []string { return []string{"EVAL", script, "0"} }
 	for _, c := range []struct {
@@ -28,13 +28,28 @@ func TestFeaturesOfLaterServers(t *testing.T) {
 		{eval("return redis.acl_check_cmd('increx', 'k')"), "INCREX"},
 		{strings.Fields("ARGET a 0"), "ARGET"},
 		{strings.Fields("JSON.GET k"), "JSON.GET"},
-		{strings.Fields("CLIENT NO-TOUCH ON"), "CLIENT NO-TOUCH"},
+		{strings.Fields("CLIENT NO-TOUCH ON"), ""},
+		{strings.Fields("CLIENT FUTURE ON"), ""},
+		{strings.Fields("SENTINEL MASTERS"), ""},
+		{strings.Fields("FUTURE"), ""},
+		{strings.Fields("future k"), "FUTURE"},
+		{[]string{"\x16\x03", "k"}, ""},
+		{strings.Fields("EXEC IFEQ k token"), "EXEC IFEQ"},
+		{strings.Fields("SET k token IFEQ other FUTURE"), "SET FUTURE"},
+		{strings.Fields("SET k token NX XX"), ""},
+		{strings.Fields("SET k token NX PX"), ""},
+		{strings.Fields("SET k token PX None"), ""},
+		{strings.Fields("PEXPIRE k 10 FUTURE"), "PEXPIRE FUTURE"},
+		{strings.Fields("LPOS k v FUTURE 1"), "LPOS FUTURE"},
+		{strings.Fields("XREAD MAXCOUNT 1 STREAMS s 0"), "XREAD MAXCOUNT STREAMS"},
+		{strings.Fields("SETNX k token 10"), ""},
+		{strings.Fields("AUTH user secret more"), ""},
 		{strings.Fields("XADD s MAXLEN 5 ACKED * f v"), "XADD ACKED"},
 		{strings.Fields("XADD s * state acked"), ""},
 		{strings.Fields("XTRIM s MAXLEN 5 DELREF"), "XTRIM DELREF"},
 		{strings.Fields("XREAD STREAMS s +"), "XREAD with the ID +"},
 		{strings.Fields("XREADGROUP GROUP g c CLAIM 5 STREAMS s >"), "XREADGROUP CLAIM"},
-		{strings.Fields("ZUNION 1 z AGGREGATE COUNT"), "ZUNION COUNT"},
+		{strings.Fields("ZUNION 1 z AGGREGATE COUNT"), "ZUNION AGGREGATE COUNT"},
 		{strings.Fields("CLIENT SETINFO LIB-NAME x"), ""},
 		{strings.Fields("CLIENT CAPA redirect"), ""},
 		{strings.Fields("DELEX k IFEQ v"), ""},

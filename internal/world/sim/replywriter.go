@@ -13,15 +13,42 @@ import (
 // mutex of miniredis's peer nor package fmt.
 type replyWriter struct {
 	*server.Peer
-	w *bufio.Writer
-	// failures counts the errors that [fail] has written.
-	failures int
+	w   *bufio.Writer
+	out *errorWatcher
+}
+
+// errorWatcher notices a reply that is an error, whether the node or miniredis has written it.
+type errorWatcher struct {
+	io.Writer
+	isAtStart bool
+	problem   string // the beginning of the error
+}
+
+func (e *errorWatcher) Write(b []byte) (int, error) {
+	if e.isAtStart && len(b) > 0 && b[0] == '-' {
+		e.problem = string(b[1:])
+	}
+	e.isAtStart = false
+	return e.Writer.Write(b)
 }
 
 // newReplyWriter returns a replyWriter that writes to w. The buffer is small because w is in memory.
 func newReplyWriter(w io.Writer) *replyWriter {
-	buf := bufio.NewWriterSize(w, 64)
-	return &replyWriter{Peer: server.NewPeer(buf), w: buf}
+	out := &errorWatcher{Writer: w}
+	buf := bufio.NewWriterSize(out, 64)
+	return &replyWriter{Peer: server.NewPeer(buf), w: buf, out: out}
+}
+
+// beginReply marks the start of a reply for [replyWriter.replyError].
+func (a *replyWriter) beginReply() {
+	a.Flush()
+	a.out.isAtStart, a.out.problem = true, ""
+}
+
+// replyError returns the beginning of the current reply if that is an error, and otherwise "".
+func (a *replyWriter) replyError() string {
+	a.Flush()
+	return a.out.problem
 }
 
 // WriteRaw writes s unchanged. Like the other methods it ignores errors, since it writes to memory.

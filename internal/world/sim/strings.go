@@ -18,7 +18,6 @@ const (
 
 // fail writes an error reply. It bypasses miniredis's method, which replaces invalid UTF-8.
 func fail(peer *replyWriter, msg string) {
-	peer.failures++
 	peer.WriteRaw("-" + singleLine(msg) + "\r\n")
 }
 
@@ -211,7 +210,7 @@ func (n *node) del(peer *replyWriter, args []string) {
 func (n *node) set(peer *replyWriter, args []string) {
 	key, value := args[1], args[2]
 	o, ok := parseSetOptions(args[3:], false)
-	if !ok {
+	if !ok || o.condition.word != "" && !n.admitsNewer() {
 		fail(peer, errSyntax)
 		return
 	}

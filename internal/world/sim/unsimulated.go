@@ -1,10 +1,9 @@
 package sim
 
 import (
-	_ "embed"
+	"regexp"
 	"slices"
 	"strings"
-	"sync"
 )
 
 // A request that the simulator cannot answer as Redis would gets a distinctive error, and the run then
@@ -29,49 +28,74 @@ func (w *World) recordUnsimulated(what string) string {
 	return "ERR the simulator does not know " + what
 }
 
-// newerFeatures has a line for each command, subcommand and option that Redis 8.8 or Valkey 9.1 has and that the
-// node lacks, such as "INCREX", "SCRIPT|SHOW" and "ZRANK WITHSCORE". A test compares it with those servers. Redis
-// 7.0 rejects them, but the code that sends them runs on a newer server.
-//
-//go:embed newer.txt
-var newerFeatures string
+// Each release of Redis adds commands and options, so whatever the node does not know may be one of them.
 
-// newerOptions has the options of newerFeatures by command. The option of a whole command is "".
-var newerOptions = sync.OnceValue(func() map[string][]string {
-	options := map[string][]string{}
-	for line := range strings.Lines(newerFeatures) {
-		command, option, _ := strings.Cut(strings.TrimSpace(line), " ")
-		options[command] = append(options[command], option)
-	}
-	return options
-})
+// isKeyword reports whether a word in upper case could be the name of a command or an option.
+var isKeyword = regexp.MustCompile(`^[A-Z][A-Z._-]{1,31}$`).MatchString
 
-// newerFeature returns what a rejected request needs of a newer server or a module, or "".
-func newerFeature(name string, args []string) string {
-	spec, isKnown := commandSpecs[name]
-	if !isKnown && strings.Contains(name, ".") {
+// unknownFeature returns the name of a command or a subcommand that the node does not know. It returns "" for the
+// requests with which clients probe a server when they connect, because those clients expect an error: a
+// subcommand of CLIENT, the question whether the server is a sentinel, and a command without arguments.
+func unknownFeature(name string, args []string) string {
+	isProbe := name == "CLIENT" || name == "SENTINEL" || len(args) == 1
+	switch _, isContainer := commandSpecs[name]; {
+	case isProbe || !isKeyword(name):
+		return ""
+	case !isContainer:
 		return name
-	}
-	if spec.flags&container != 0 && len(args) > 1 {
-		name += "|" + strings.ToUpper(args[1])
-	}
-	for _, option := range newerOptions()[name] {
-		if option == "" || len(args) > 2 && anyIs(args, option) {
-			return strings.TrimSpace(strings.Replace(name, "|", " ", 1) + " " + option)
-		}
+	case isKeyword(upper(args[1])):
+		return name + " " + upper(args[1])
 	}
 	return ""
 }
 
-// noteNewerOption records the option for which a command has failed, if a newer server has it. A command
-// that succeeds has that word as data.
-func (n *node) noteNewerOption(hasFailed bool, name string, args []string) {
-	if !hasFailed {
-		return
+// optionErrors begin the errors with which commands reject an option that they do not know.
+var optionErrors = []string{
+	errSyntax, "ERR Unsupported option", "ERR unknown argument", "ERR Unrecognized", "ERR Invalid condition",
+	"ERR Invalid stream ID",
+}
+
+// maxNamedOptions bounds the words of a request that a report names.
+const maxNamedOptions = 3
+
+// noteUnknownOption records the options of a request if it has failed because of its syntax. A command that
+// succeeds has such words as data.
+func (n *node) noteUnknownOption(name string, args []string, c commandSpec, problem string) {
+	begins := func(prefix string) bool { return strings.HasPrefix(problem, prefix) }
+	var suspects []string
+	switch {
+	case n.isOld(), name == "AUTH", strings.HasPrefix(name, "EVAL"): // a script's calls are judged one by one
+	case c.arity > 0 && len(args) > c.arity:
+		suspects = args[c.arity : c.arity+1]
+	case !slices.ContainsFunc(optionErrors, begins):
+	case name == "SET":
+		suspects = unknownSetOption(args[3:])
+	default:
+		suspects = args[min(c.first+1, len(args)):]
 	}
-	if what := newerFeature(name, args); what != "" {
-		n.world.recordUnsimulated(what)
+	words := []string{strings.ToUpper(strings.Replace(fullName(args), "|", " ", 1))}
+	for _, word := range suspects {
+		if word = upper(word); isKeyword(word) && len(words) <= maxNamedOptions && !strings.HasSuffix(words[0], " "+word) {
+			words = append(words, word)
+		}
 	}
+	if len(words) > 1 {
+		n.world.recordUnsimulated(strings.Join(words, " "))
+	}
+}
+
+// unknownSetOption returns the first option of a SET that the node does not know, if there is one. Known options
+// that conflict, or that lack their argument, are a bug on every server.
+func unknownSetOption(options []string) []string {
+	for i := 0; i < len(options); i++ {
+		switch word := upper(options[i]); {
+		case isExpiryUnit(word), isCondition(word):
+			i++
+		case word != "NX" && word != "XX" && word != "GET" && word != "KEEPTTL":
+			return options[i : i+1]
+		}
+	}
+	return nil
 }
 
 // Unsimulated returns the unsimulated features that clients requested: at most ten, in order of first

@@ -49,6 +49,9 @@ func (n *node) waitForDisks(peer *replyWriter, args []string, nested bool) {
 	n.watchDisks(w)
 }
 
+// hasAOF reports whether the node presents itself with an append-only file, without which Redis rejects WAITAOF.
+func (n *node) hasAOF() bool { return n.disk != nil || !n.isOld() }
+
 // noteWrite records a write for [node.syncIfIdle].
 func (n *node) noteWrite(at time.Time) {
 	if !n.wroteAt.IsZero() && n.hasSynced(n.wroteAt) {
