@@ -36,8 +36,8 @@ type Executor struct {
 
 	// cost accumulates the cost of all runs for the current verdict. It is nil outside of a job.
 	cost *int
-	// sites receives the call sites of a job that asks for them.
-	sites *map[int]int
+	// surveyed receives the call sites of a job that asks for them, and whether it has used newer commands.
+	surveyed *Result
 	// confirmsRandom is set for the confirmation runs of a random nemesis, whose scenarios have its faults as steps.
 	confirmsRandom bool
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 )
 
@@ -24,4 +25,10 @@ func outdatedServer(lock impl.Spec, versions map[string]string) string {
 		}
 	}
 	return ""
+}
+
+// HasSimulatedNodes reports whether the run uses the simulator's model of Redis.
+func (c Config) HasSimulatedNodes() bool {
+	isModeled := c.Topology != cluster.Sentinel && c.Topology != cluster.RedisCluster && !c.Topology.Store()
+	return isModeled && c.Server == "" && !c.World.Name().Real()
 }
