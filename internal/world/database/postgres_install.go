@@ -2,10 +2,7 @@ package database
 
 import (
 	"fmt"
-	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strconv"
 
 	"github.com/holdfast-io/holdfast/internal/system/pginstall"
 )
@@ -26,31 +23,18 @@ func postgresExtensions(i Installation) (patterns []string) {
 	return patterns
 }
 
-// findPostgres prefers the newest release among the system's packages.
-func findPostgres() (Installation, error) {
-	dirs := pginstall.Packaged()
-	if path, err := exec.LookPath("postgres"); err == nil {
-		path, _ = filepath.EvalSymlinks(path) // initdb is beside the program itself
-		dirs = append([]string{filepath.Dir(path)}, dirs...)
-	}
-	return firstUsablePostgres(dirs)
-}
-
-var postgresVersion = regexp.MustCompile(`\(PostgreSQL\) (\d+)`)
+func findPostgres() (Installation, error) { return firstUsablePostgres(pginstall.Dirs()) }
 
 func firstUsablePostgres(dirs []string) (Installation, error) {
 	problem := "none is installed"
 	for _, dir := range dirs {
-		program := filepath.Join(dir, "postgres")
-		out, _ := exec.Command(program, "--version").Output() // a failure prints no version
-		m := postgresVersion.FindSubmatch(out)
-		if m == nil {
-			problem = program + " does not report its version"
+		release, err := pginstall.Release(dir)
+		if err != nil {
+			problem = err.Error()
 			continue
 		}
-		release, _ := strconv.Atoi(string(m[1])) // it has only digits
 		if release >= oldestPostgres {
-			return Installation{Kind: Postgres, Program: program, Release: release}, nil
+			return Installation{Kind: Postgres, Program: filepath.Join(dir, "postgres"), Release: release}, nil
 		}
 		problem = fmt.Sprintf("%s has release %d", dir, release)
 	}

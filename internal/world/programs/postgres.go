@@ -27,17 +27,23 @@ type Postgres struct {
 // loopback address only.
 const PostgresUser = "postgres"
 
-// FindPostgres returns the directory of postgres and initdb: that of the newest version that a system
-// package has installed, as under /usr/lib/postgresql, or else the one on the search path.
+// FindPostgres returns the directory of postgres and initdb: that of the search path, or else that of the
+// newest version that a system package has installed, as under /usr/lib/postgresql.
 func FindPostgres() (string, error) {
-	if dirs := pginstall.Packaged(); len(dirs) > 0 {
-		return dirs[0], nil
+	dirs := pginstall.Dirs()
+	if len(dirs) == 0 {
+		return "", fmt.Errorf("postgres: %w (%w)", ErrMissing, exec.ErrNotFound)
 	}
-	path, err := exec.LookPath("postgres")
+	return dirs[0], nil
+}
+
+// PostgresRelease returns the major version of the server that [FindPostgres] finds.
+func PostgresRelease() (int, error) {
+	dir, err := FindPostgres()
 	if err != nil {
-		return "", fmt.Errorf("postgres: %w (%w)", ErrMissing, err)
+		return 0, err
 	}
-	return filepath.Dir(path), nil
+	return pginstall.Release(dir)
 }
 
 // Command returns the command that starts the server. Its Before is initdb, which the caller skips if
