@@ -280,6 +280,13 @@ func (f *fressian) tagged(n int64, depth int) (value, error) {
 		return value{}, fmt.Errorf("tag %d is referenced before it is defined", n)
 	}
 	t := f.tags[n]
+	if width, isCollection := bifurcanWidths[t.name]; isCollection {
+		size, err := f.count()
+		if err != nil {
+			return value{}, err
+		}
+		t.fields = size * width
+	}
 	v, err := f.fields(t.fields, depth)
 	if err != nil {
 		return v, err
@@ -300,6 +307,13 @@ func (f *fressian) tagged(n int64, depth int) (value, error) {
 		v.kind = list
 	}
 	return v, nil
+}
+
+// bifurcanWidths has the number of values in an element of each Bifurcan collection. Its tag announces one field, the
+// size, and the elements follow that. Source: jepsen.store.fressian.
+var bifurcanWidths = map[string]int{
+	"io.lacuna.bifurcan.List": 1, "io.lacuna.bifurcan.Set": 1,
+	"io.lacuna.bifurcan.Map": 2, "io.lacuna.bifurcan.IntMap": 2, "io.lacuna.bifurcan.SortedMap": 2,
 }
 
 // opFields are the fields of an entry, in file order. A map of any other fields follows them.

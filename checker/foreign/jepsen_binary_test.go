@@ -272,6 +272,22 @@ func TestStoredTestsAreRefused(t *testing.T) {
 	}
 }
 
+// The elements of a Bifurcan collection are not taken for the values that follow it.
+func TestBifurcanCollections(t *testing.T) {
+	for name, values := range map[string]int{"List": 3, "Set": 3, "Map": 6, "IntMap": 6, "SortedMap": 6} {
+		w := newWriter()
+		w.tag("io.lacuna.bifurcan."+name, 1)
+		w.int(3)
+		for i := range values {
+			w.int(int64(i))
+		}
+		f := fressian{rest: w.b, words: map[string]string{}}
+		if _, err := f.value(0); err != nil || len(f.rest) > 0 {
+			t.Errorf("%s: %d bytes are left (%v)", name, len(f.rest), err)
+		}
+	}
+}
+
 func FuzzStored(f *testing.F) {
 	r := rand.New(rand.NewPCG(1, 2))
 	damaged.Seeds(f, 1000, string(storedTest(nil, 0)), string(storedTest(valuesOf(f, someHistory(r)), 0)), string(storedTest(valuesOf(f, someHistory(r)), 3)))
