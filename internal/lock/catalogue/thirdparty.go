@@ -25,7 +25,7 @@ func redsyncs() []impl.Spec {
 		Name:      "redsync",
 		Retries:   true,
 		Tokens:    true,
-		About:     "go-redsync/redsync v4.16.0 with go-redis, one pool per independent node",
+		About:     redsyncLibrary + " with go-redis, one pool per independent node",
 		New:       redsync.New,
 		KeyPrefix: "redsync:",
 		Abilities: []string{impl.AbilityExtend, impl.AbilityUntil},
@@ -45,7 +45,7 @@ func redsyncs() []impl.Spec {
 		},
 	}
 	single := redlock.Variant("redsync-single", func(e *impl.Spec) {
-		e.About = "go-redsync/redsync v4.16.0 with go-redis on one node, as in its README"
+		e.About = redsyncLibrary + " with go-redis on one node, as in its README"
 		e.New, e.Quorum, e.TwinOf = redsync.NewSingle, false, ""
 		e.Promises.AtomicCheckAndSet, e.Promises.SurvivesNodeLoss = "yes", "no"
 		e.Weaknesses = append(e.Weaknesses[:2],
@@ -74,7 +74,7 @@ func redislocks() []impl.Spec {
 	plain := impl.Spec{
 		Name:      "redislock",
 		Tokens:    true,
-		About:     "bsm/redislock v0.10.0 with go-redis and no options, as in its README",
+		About:     redislockLibrary + " with go-redis and no options, as in its README",
 		New:       redislock.New,
 		KeyPrefix: "redislock:",
 		Abilities: []string{impl.AbilityExtend, impl.AbilityExtendFor},
@@ -89,24 +89,24 @@ func redislocks() []impl.Spec {
 		),
 	}
 	retry := plain.Variant("redislock+retry", func(e *impl.Spec) {
-		e.About = "bsm/redislock v0.10.0 with the retry strategy of its example: every 100 ms, up to three times"
+		e.About = redislockLibrary + " with the retry strategy of its example: every 100 ms, up to three times"
 		e.New, e.Retries = redislock.NewRetrying, true
 	})
 	token := plain.Variant("redislock+token", func(e *impl.Spec) {
-		e.About = "bsm/redislock v0.10.0 with one token for all acquisitions of a client"
+		e.About = redislockLibrary + " with one token for all acquisitions of a client"
 		e.New, e.Tokens = redislock.NewWithToken, false
 		e.Promises.Reentrant = "with the token"
 		e.Weaknesses = append(e.Weaknesses,
 			"any caller with the token is granted the lock, so two threads of a client can both hold it (calm)")
 	})
 	workers := plain.Variant("redislock+worker-tokens", func(e *impl.Spec) {
-		e.About = "bsm/redislock v0.10.0 with the tokens worker-1, worker-11 and so on, one for each client"
+		e.About = redislockLibrary + " with the tokens worker-1, worker-11 and so on, one for each client"
 		e.New, e.Tokens = redislock.NewWithWorkerTokens, false
 		e.Unsafe = "a client whose token is a prefix of the holder's token is granted the lock"
 		e.Weaknesses = append(e.Weaknesses, "worker-1 is granted the lock while worker-11 holds it (calm)")
 	})
 	metadata := plain.Variant("redislock+metadata", func(e *impl.Spec) {
-		e.About = "bsm/redislock v0.10.0 with metadata appended to the random token"
+		e.About = redislockLibrary + " with metadata appended to the random token"
 		e.New, e.Tokens = redislock.NewWithMetadata, false
 	})
 	return []impl.Spec{plain, retry, token, workers, metadata}
@@ -115,7 +115,7 @@ func redislocks() []impl.Spec {
 func rueidislocks() []impl.Spec {
 	noloop := impl.Spec{
 		Name:      "rueidislock",
-		About:     "rueidislock of rueidis v1.0.80 with the README's options: one key, NOLOOP tracking",
+		About:     "rueidislock of " + rueidisLibrary + " with the README's options: one key, NOLOOP tracking",
 		New:       rueidislock.New,
 		KeyPrefix: "rueidislock:0:",
 		Abilities: []string{impl.AbilityLost},
@@ -137,13 +137,13 @@ func rueidislocks() []impl.Spec {
 		},
 	}
 	loop := noloop.Variant("rueidislock+loop", func(e *impl.Spec) {
-		e.About = "rueidislock of rueidis v1.0.80, notified of its own writes too (the library's default)"
+		e.About = "rueidislock of " + rueidisLibrary + ", notified of its own writes too (the library's default)"
 		e.New = rueidislock.NewWithLoop
 		e.Weaknesses = append(e.Weaknesses,
 			"the holder is notified of each of its own extensions and immediately extends again (slow-work)")
 	})
 	nocache := noloop.Variant("rueidislock+nocache", func(e *impl.Spec) {
-		e.About = "rueidislock of rueidis v1.0.80 without client-side caching: waiters poll"
+		e.About = "rueidislock of " + rueidisLibrary + " without client-side caching: waiters poll"
 		e.New, e.Needs = rueidislock.NewWithoutCache, nil
 		e.Weaknesses = append(e.Weaknesses,
 			"a lost lease is detected only at the next renewal, half a TTL later (crash-restart-amnesia)")
