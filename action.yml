@@ -40,7 +40,7 @@ runs:
       run: |
         if [ -f go.mod ]; then own=true module=$PWD; else own=false module=$GITHUB_ACTION_PATH; fi
         printf 'own=%s\npath=%s\n' "$own" "$module" >>"$GITHUB_OUTPUT"
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       if: ${{ inputs.run == '' }}
       with:
         go-version-file: ${{ steps.module.outputs.path }}/go.mod
@@ -70,7 +70,7 @@ runs:
         fi
         case "${HOLDFAST_QUICK:-}" in 1 | true) ARGS="--quick $ARGS" ;; esac
         "$RUNNER_TEMP/locks" gate --out "$out/runs" -o "$out/gate.json" --junit "$out/gate.xml" $ARGS
-    - uses: actions/upload-artifact@v6
+    - uses: actions/upload-artifact@v7
       if: ${{ !cancelled() }} # especially when the gate has failed
       with:
         name: ${{ inputs.artifact }}

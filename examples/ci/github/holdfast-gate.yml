@@ -1,6 +1,7 @@
 # Copy to .github/workflows/ and replace orders.yaml with the file of your lock's
 # adapter (docs/how-to/adapters.md). Add the steps that install what it needs. For a lock in
 # Go, run its go test in CI instead (docs/how-to/go-test.md).
+# Replace OWNER/holdfast with your copy of holdfast's repository.
 # The shards run the suite. The last job merges their results and writes the job summary
 # and the annotations; require that job in branch protection. It counts a missing shard
 # as unknown, never as passed, and rejects results from another run of the workflow.
@@ -23,24 +24,25 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.27"
+      - uses: actions/checkout@v7
+      - uses: actions/checkout@v7
+        with: {repository: OWNER/holdfast, path: .holdfast}
+      - uses: actions/setup-go@v7
+        with: {go-version-file: .holdfast/go.mod}
       # Run the built binary, because go run turns every failing exit code into 1.
-      - run: go install github.com/holdfast-io/holdfast/cmd/holdfast@latest
+      - run: make -C .holdfast install
       # Only the last job reports, so that findings are not reported twice.
       - run: >-
           holdfast gate --lock orders.yaml
           --shard "${{ matrix.shard }}/${{ strategy.job-total }}" --budget 10m
           --annotations=false --summary "" -o "shard-${{ matrix.shard }}.json"
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }} # especially when the gate has failed
         with:
           name: holdfast-shard-${{ matrix.shard }}
           path: shard-${{ matrix.shard }}.json
           overwrite: true # so that a rerun job can replace its result
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ failure() }}
         with:
           name: holdfast-reports-${{ matrix.shard }}
@@ -52,11 +54,12 @@ jobs:
     needs: shard
     if: ${{ !cancelled() }}
     steps:
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.27"
-      - run: go install github.com/holdfast-io/holdfast/cmd/holdfast@latest
-      - uses: actions/download-artifact@v7
+      - uses: actions/checkout@v7
+        with: {repository: OWNER/holdfast, path: .holdfast}
+      - uses: actions/setup-go@v7
+        with: {go-version-file: .holdfast/go.mod}
+      - run: make -C .holdfast install
+      - uses: actions/download-artifact@v8
         with:
           pattern: holdfast-shard-*
           # This directory is emptied before each job, even on self-hosted runners.
@@ -64,7 +67,7 @@ jobs:
           merge-multiple: true
       - run: holdfast merge shards/shard-*.json -o gate.json --junit gate.xml
         working-directory: ${{ runner.temp }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: holdfast-gate

@@ -1,6 +1,8 @@
 # Runs a gate as an Indexed Job, one shard per pod. Set LOCK below to the lock that you
 # test: the path of its file in the image, or its name in your own program. Until then the
 # job fails with a usage error. The image needs that lock, the holdfast binary and a shell.
+# Build it from your copy of holdfast (packages/image/Dockerfile is a base), push it to your
+# registry, and replace REGISTRY and VERSION here and in merge.yaml.
 #
 # When the job ends, merge.yaml merges the results from a volume that all pods share and
 # that outlives the job. Each result carries the job's uid, so that merge.yaml can reject
@@ -53,7 +55,7 @@ spec:
       restartPolicy: Never # required by a pod failure policy
       containers:
         - name: gate
-          image: holdfast:latest
+          image: REGISTRY/holdfast:VERSION
           # The index counts from 0, and shards from 1.
           command: [/bin/sh, -c]
           args:

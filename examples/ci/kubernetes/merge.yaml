@@ -25,7 +25,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: merge
-          image: holdfast:latest
+          image: REGISTRY/holdfast:VERSION
           command: [/bin/sh, -c]
           args:
             - >-

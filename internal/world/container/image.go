@@ -20,7 +20,7 @@ import (
 const DefaultImage = "holdfast/redis:local"
 
 // PublicImage is pulled and used if no image is specified and the default one has not been built.
-const PublicImage = "redis:7.4"
+const PublicImage = "redis:8.12"
 
 const makeImage = "run make image, or choose another image with --image"
 
