@@ -33,6 +33,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"strings"
 	"sync"
@@ -133,11 +134,15 @@ func New(env impl.Env) (impl.Lock, error) {
 	return l, nil
 }
 
-// Drift is the fraction of the TTL that may have passed when a lock is acquired, because the session is renewed in the
-// background. The client renews every third of the TTL and checks every 500 ms whether that is due; a put does not
-// renew. That adds up to 0.83 of the minimum TTL of one second.
+// Drift returns the fraction of a TTL that may have passed when a lock is acquired, because the session is renewed in
+// the background. The client renews every third of the TTL and checks every 500 ms whether that is due; a put does not
+// renew. With a round trip, and rounded up, that is 0.85 of one second and 0.39 of ten.
 // Source: nextKeepAlive and retryConnWait in lease.go of etcd's client.
-const Drift = 0.85
+func Drift(ttl time.Duration) float64 {
+	const checkInterval, roundTrip = 500 * time.Millisecond, 10 * time.Millisecond
+	ttl = max(ttl, LeastTTL)
+	return math.Ceil(100*float64(ttl/3+checkInterval+roundTrip)/float64(ttl)) / 100
+}
 
 // Granted requests a lease and returns the duration that the servers granted.
 func Granted(ctx context.Context, env impl.Env) (time.Duration, error) {

@@ -3,6 +3,8 @@
 package harness
 
 import (
+	"time"
+
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl/baselines/etcd"
 	"github.com/holdfast-io/holdfast/impl/baselines/zookeeper"
@@ -10,5 +12,5 @@ import (
 
 var sessionLimits = map[cluster.Topology]sessionLimit{
 	cluster.Etcd:      {etcd.Granted, etcd.Drift},
-	cluster.ZooKeeper: {zookeeper.Granted, zookeeper.Drift},
+	cluster.ZooKeeper: {zookeeper.Granted, func(time.Duration) float64 { return zookeeper.Drift }},
 }
