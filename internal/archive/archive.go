@@ -179,16 +179,12 @@ func Begin(dir string, j Job) (release func(), err error) {
 
 // removeResults removes the files that a run writes after its configuration.
 func removeResults(dir string) error {
-	names := []string{HistoryFile, VerdictFile, ReportFile}
-	for i := range maxShownFiles {
-		names = append(names, shownName(i))
-	}
-	for _, name := range names {
+	for _, name := range []string{HistoryFile, VerdictFile, ReportFile} {
 		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
-	return nil
+	return outfile.RemoveScenarios(filepath.Join(dir, shownFile))
 }
 
 // Remove deletes a stored run, unless another run is writing there. Its directory stays if it has other files.
@@ -238,8 +234,8 @@ func SaveShown(dir string, texts []string) (map[string]string, error) {
 		if paths[text] != "" || len(paths) == maxShownFiles {
 			continue
 		}
-		path := filepath.Join(dir, shownName(len(paths)))
-		if err := outfile.Write(path, []byte(text)); err != nil {
+		path, err := outfile.WriteScenario(filepath.Join(dir, shownName(len(paths))), []byte(text))
+		if err != nil {
 			return paths, fmt.Errorf("save the reproduction of a suspected violation: %w", err)
 		}
 		paths[text] = path

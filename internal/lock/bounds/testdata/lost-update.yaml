@@ -25,3 +25,4 @@ nemesis:
     clock: {node: [n1], jump: 2s}
 final: {heal: false}
 expect: {default: {liveness: unknown}}
+# holdfast replaces this file unless you edit or rename it. Checksum: 7bf7cfafb905
