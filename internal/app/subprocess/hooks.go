@@ -21,6 +21,8 @@ type Hooks struct {
 	classes  classList
 	goBuilds goBuilds
 	logs     logFiles
+	// leftovers keeps the programs from leaving files on the machine.
+	leftovers leftovers
 	// authority certifies the servers of the simulation, and trust has the environment variables that make programs
 	// accept it.
 	authority *tlsproxy.Authority

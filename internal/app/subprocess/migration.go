@@ -81,6 +81,7 @@ func (m *migration) run(a *runner.App, s runner.Setting, o *Options) (result mig
 		return result, err
 	}
 	command := a.Setup.(*Command)
+	command.hooks.leftovers = leftovers{} // the cache compares paths, which must be the same in every test
 	command.env, command.hidden = []string{m.usage.Variable()}, m.Hidden()
 	ran, err := a.Migrate(s, m.Secrets)
 	m.usage.SendsSecret = ran.SendsSecret

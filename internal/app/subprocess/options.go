@@ -5,9 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -121,14 +119,15 @@ func (b *Builder) Build(ctx context.Context, options json.RawMessage) (*runner.A
 }
 
 func (b *Builder) build(ctx context.Context, o Options) (a *runner.App, err error) {
-	// The length of a path in the environment decides memory addresses, so it is always the same.
-	dir := filepath.Join(o.Scratch, fmt.Sprintf("%0*d", 8+max(0, 40-len(o.Scratch)), os.Getpid()))
-	// The scratch directory must not be created again if the search has been killed, and its cleaner has removed it.
-	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+	dir := paddedDir(o.Scratch, fmt.Sprint(os.Getpid()))
+	if err := ensureDir(dir); err != nil {
 		return nil, err
 	}
 	hooks, err := InstallHooks(filepath.Join(dir, "hooks"))
 	if err != nil {
+		return nil, err
+	}
+	if hooks.leftovers, err = newLeftovers(o.Scratch); err != nil {
 		return nil, err
 	}
 	hooks.classes = classList(dir + "/../classes") // not cleaned, to keep its length

@@ -43,6 +43,8 @@ type Application struct {
 	KnowsWait func(id int64) bool
 	// Unfinished, if not nil, receives what follows the last newline of its standard output and error.
 	Unfinished func(out, errs []byte)
+	// Created, if not nil, is called with each file or directory that the program has created in /dev/shm.
+	Created func(path string)
 	// Refused is called when the program tries to connect to the Unix socket of another program.
 	Refused func(path string)
 	// AcceptTLS, if not nil, is called when the program begins a TLS handshake on a connection that it has dialed.

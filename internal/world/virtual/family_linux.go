@@ -281,7 +281,7 @@ func (p *Process) serveText(m *member, q question) error {
 			value, p.recording = 1, nil
 		}
 	case questionTemporaryFile:
-		p.temporaryFiles.add(text)
+		p.noteTemporary(text, q.a != 0)
 	case questionNextPort:
 		p.ephemeralPorts++
 		value = p.ephemeralPorts

@@ -10,6 +10,15 @@ type temporaryFile struct {
 	info os.FileInfo
 }
 
+// noteTemporary records a new file. One that other programs may use must outlive this one, so its owner removes it.
+func (p *Process) noteTemporary(path string, isShared bool) {
+	if !isShared {
+		p.temporaryFiles.add(path)
+	} else if p.Application.Created != nil {
+		p.Application.Created(path)
+	}
+}
+
 func (t *temporaryFiles) add(path string) {
 	if info, err := os.Lstat(path); err == nil {
 		*t = append(*t, temporaryFile{path, info})

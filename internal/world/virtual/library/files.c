@@ -76,7 +76,9 @@ static int is_data(const char *path, int flags) {
 	if (is_shared(path)) return strcmp(path, getenv("HOLDFAST_DIR") ?: "") != 0;
 	if ((flags & O_ACCMODE) == O_RDONLY || has_prefix(path, "/dev/") || has_prefix(path, "/proc/")) return 0;
 	if (strstr(path, ".pyc") || is_compiler_cache(path) || is_cached(path) || is_private(path)) return 0;
-	if (flags & O_EXCL && has_prefix(path, getenv("TMPDIR") ?: "/tmp/")) snprintf(temporary, sizeof temporary, "%s", path);
+	// HOLDFAST_TMPDIR is the machine's directory, which a program may name although its own is another.
+	int is_temporary = has_prefix(path, getenv("TMPDIR") ?: "/tmp/") || has_prefix(path, getenv("HOLDFAST_TMPDIR"));
+	if (flags & O_EXCL && is_temporary) snprintf(temporary, sizeof temporary, "%s", path);
 	return strcmp(path, temporary) != 0;
 }
 

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 
 enum { MAX_CREATED = 32 };
@@ -17,8 +18,23 @@ static int overflowed;
 
 static int exists(const char *path) { return !KERNEL(SYS_faccessat, AT_FDCWD, path, 0); }
 
+// note_in_memory lets the simulator remove a new file in /dev/shm after the test, in case its owner is killed.
+static void note_in_memory(const char *path) {
+	if (controlled() && has_prefix(path, "/dev/shm/")) ask_text(TEMPORARY_FILE, 1, path);
+}
+
+int shm_open(const char *name, int flags, mode_t mode) {
+	NEXT(shm_open);
+	char path[PATH_MAX];
+	snprintf(path, sizeof path, "/dev/shm/%s", name + strspn(name, "/"));
+	int fd = real(name, flags, mode);
+	if (fd >= 0 && flags & O_EXCL) note_in_memory(path);
+	return fd;
+}
+
 // Libraries create and remove a few on their way, so the entries of those are reused.
 void note_created(const char *path) {
+	note_in_memory(path);
 	if (!controlled() || overflowed || is_compiler_cache(path)) return;
 	if (is_private(path)) return; // the simulator restores those for each copy
 	for (int i = 0; i < MAX_CREATED; i++) {
