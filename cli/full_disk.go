@@ -1,0 +1,28 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"syscall"
+
+	"github.com/holdfast-io/holdfast/checker/judge"
+)
+
+var errDiskFull = errors.New("stopped, because the disk is full")
+
+// stopAtFullDisk cancels a command if a run could not be stored for lack of space, since no further run could be.
+// The error has come from a worker process, so only its text is left.
+func stopAtFullDisk(r judge.Run, stop context.CancelCauseFunc) {
+	if strings.Contains(r.Error, syscall.ENOSPC.Error()) || strings.Contains(r.Error, syscall.EDQUOT.Error()) {
+		stop(errDiskFull)
+	}
+}
+
+// explainFullDisk prints why the command has stopped, if [stopAtFullDisk] has canceled ctx.
+func explainFullDisk(ctx context.Context, io streams) {
+	if errors.Is(context.Cause(ctx), errDiskFull) {
+		fmt.Fprintf(io.err, "holdfast: %v\nTry: free some disk space, and run the same command again\n", errDiskFull)
+	}
+}
