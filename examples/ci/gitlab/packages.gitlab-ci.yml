@@ -1,9 +1,9 @@
 # For tests that use the Python, npm or Maven package. Copy .holdfast and the job for your
 # language into .gitlab-ci.yml. The package's files are in vendor/ (docs/how-to/install.md#packages).
-# Each push gets quick searches. Add a pipeline schedule for the full search at night.
+# The default branch and scheduled pipelines get the full searches, and other branches get quick ones.
 .holdfast:
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule"
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
     - if: $CI_PIPELINE_SOURCE != "merge_request_event" # its branch has a pipeline already
       variables:
         HOLDFAST_QUICK: "1"
