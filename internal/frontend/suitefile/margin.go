@@ -20,15 +20,7 @@ func boundsPath(path, name string) string {
 // checkMargin validates the keys within and margin.
 func (it *item) checkMargin(p *scenarios.Places, at, path string) {
 	if !p.Has(at + "/within") {
-		if p.Has(at + "/margin") {
-			p.Fail(at+"/margin", "a margin needs bounds: add within: with the path of their file")
-		}
 		return
-	}
-	for _, key := range []string{"scenarios", "seeds"} {
-		if p.Has(at + "/" + key) {
-			p.Fail(at+"/"+key, "%s does not apply to an item with within, which is one search for each lock", key)
-		}
 	}
 	if it.Within == "" {
 		p.Fail(at+"/within", "expected the path of a file")

@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/core/files/yamlfile"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/frontend/applies"
 	"github.com/holdfast-io/holdfast/internal/lock/gate"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/nemesis"
@@ -120,6 +121,10 @@ func (doc *document) check(locks gate.Locks, path string, p *scenarios.Places) {
 	if len(doc.Runs) == 0 && !p.Has("/test") {
 		p.Fail("/runs", "the suite has no runs: add runs: with a list of locks and scenarios")
 	}
+	if len(doc.Runs) > 0 {
+		runsScenarios := func(it item) bool { return it.Within == "" }
+		refuseKeys(p, applies.Suite, "", applies.Facts{applies.Scenarios: slices.ContainsFunc(doc.Runs, runsScenarios)})
+	}
 	for i := range doc.Runs {
 		it, at := &doc.Runs[i], fmt.Sprintf("/runs/%d", i)
 		if !p.Has(at + "/seed") {
@@ -142,7 +147,8 @@ func (doc *document) check(locks gate.Locks, path string, p *scenarios.Places) {
 		for j, name := range it.Scenarios {
 			checkScenario(p, itemPath(p, at+"/scenarios", j), path, name)
 		}
-		it.checkRandom(p, at, path)
+		refuseKeys(p, applies.Item, at, it.facts(p, at, path))
+		it.checkRandom(p, at)
 		it.checkMargin(p, at, path)
 		for _, list := range []struct {
 			key string
@@ -155,17 +161,28 @@ func (doc *document) check(locks gate.Locks, path string, p *scenarios.Places) {
 	}
 }
 
-// checkRandom validates the keys that replace the settings of a random nemesis.
-func (it *item) checkRandom(p *scenarios.Places, at, path string) {
+// refuseKeys reports the keys of the mapping at a path that have no effect, given the facts.
+func refuseKeys(p *scenarios.Places, place, at string, facts applies.Facts) {
+	for _, r := range facts.Refusals(place, func(key string) bool { return p.Has(at + "/" + key) }) {
+		p.Fail(at+"/"+r.Setting, "%v", r)
+	}
+}
+
+// facts returns the conditions on an item.
+func (it *item) facts(p *scenarios.Places, at, path string) applies.Facts {
 	isRandom := func(name string) bool {
 		s, err := runs.Executor{}.LoadScenario(scenarioPath(path, name))
 		return err != nil || s.Random != nil // checkScenario reports the error
 	}
-	for _, key := range []string{"nemesis", "nemesis-interval", "time-limit"} {
-		if p.Has(at+"/"+key) && !slices.ContainsFunc(it.Scenarios, isRandom) {
-			p.Fail(at+"/"+key, "%s is for a scenario with random faults: add scenarios: random-faults", key)
-		}
+	hasBounds := p.Has(at + "/within")
+	return applies.Facts{
+		applies.ItemBounds: hasBounds, applies.Scenarios: !hasBounds,
+		applies.RandomFaults: slices.ContainsFunc(it.Scenarios, isRandom),
 	}
+}
+
+// checkRandom validates the keys that replace the settings of a random nemesis.
+func (it *item) checkRandom(p *scenarios.Places, at string) {
 	for i, name := range it.Nemesis {
 		p.Word(itemPath(p, at+"/nemesis", i), name, family.Words())
 	}

@@ -61,7 +61,7 @@ func (l *lister) addAutomatic(name string) error {
 	}
 	lock.Topology = cmp.Or(e.Topology, lock.Topology)
 	template := archive.Job{
-		Lock: name, World: s.World, Resource: s.Resource, Topology: e.Topology, Server: s.Server,
+		Lock: name, World: s.World, Resource: s.Resource, Topology: e.Topology, Server: l.known.ServerOf(name, s.Server),
 		Seed: e.Seed, TTL: e.TTL, Auto: true, Traits: s.Traits,
 	}
 	var firsts []Job
@@ -78,7 +78,7 @@ func (l *lister) addAutomatic(name string) error {
 			add(scenario, scenario)
 		}
 	}
-	seeds := cmp.Or(e.Seeds, s.Size.Seeds(lock))
+	seeds := cmp.Or(e.Seeds, s.Size.Seeds(lock, s.Efforts[name]))
 	if n := len(l.jobs) + len(firsts)*seeds; n > MaxRuns {
 		return tooManyRuns(n)
 	}

@@ -78,8 +78,9 @@ func (l *lister) addMargin(e Entry) error {
 	}
 	for _, lock := range locks {
 		job := archive.Job{
-			Scenario: name, Lock: lock, World: string(cluster.Sim), Topology: e.Topology, Server: l.suite.Server,
-			Seed: e.Seed, TTL: m.bounds.TTL,
+			Scenario: name, Lock: lock, World: string(cluster.Sim), Topology: e.Topology,
+			Server: l.known.ServerOf(lock, l.suite.Server),
+			Seed:   e.Seed, TTL: m.bounds.TTL,
 		}
 		if !slices.ContainsFunc(l.jobs, func(j Job) bool { return j.Job == job && j.margin.percent == m.percent }) {
 			l.jobs = append(l.jobs, Job{Job: job, Index: len(l.jobs), Name: name, Search: true, margin: m})

@@ -85,7 +85,7 @@ func (g Gate) runSearch(ctx context.Context, j Job, regressions []plannedCase) (
 }
 
 func (g Gate) search(ctx context.Context, j Job) (whole judge.Case, findings []plannedCase) {
-	search := auto.Search{Exploration: g.exploration(j), Size: g.Suite.Size}
+	search := auto.Search{Exploration: g.exploration(j), Size: g.Suite.Size, Effort: g.Suite.Efforts[j.Lock]}
 	if g.First || g.Found != nil {
 		search.Exploration.Interim = func(cases []judge.Case) bool {
 			g.watcher.see(cases...)
