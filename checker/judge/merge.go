@@ -18,6 +18,7 @@ func Merge(shards []*Report) (*Report, error) {
 	}
 	first := shards[0]
 	out := &Report{Suite: first.Suite, Baseline: first.Baseline, Shards: Shards{Of: first.Shards.Of}, RunID: first.RunID, FailOn: first.FailOn, Mode: first.Mode}
+	out.LockFailOn = first.LockFailOn
 	// Any result replaces a case that did not reach one.
 	order := []Status{CaseSkipped, CaseError, CaseUnknown, CasePassed, CaseKnown, CaseFailed}
 	cases := map[[2]int]Case{}
@@ -61,7 +62,7 @@ func mergeable(a, b *Report) error {
 		return fmt.Errorf("it is one of %d shards, the first is one of %d", b.Shards.Of, a.Shards.Of)
 	case (a.Baseline == nil) != (b.Baseline == nil) || !slices.Equal(a.accepted(), b.accepted()):
 		return errors.New("it was compared with another baseline")
-	case a.FailOn != b.FailOn:
+	case a.FailOn != b.FailOn || !maps.Equal(a.LockFailOn, b.LockFailOn):
 		return errors.New("it was run with another --fail-on")
 	}
 	return nil

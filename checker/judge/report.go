@@ -81,7 +81,9 @@ type Report struct {
 	RunID string `json:"run_id,omitempty"`
 	// FailOn is the least severity that fails the suite; empty means that every finding does.
 	FailOn checks.Severity `json:"fail_on,omitempty"`
-	Mode   Mode            `json:"mode,omitempty"`
+	// LockFailOn replaces FailOn for the locks that have their own threshold.
+	LockFailOn map[string]checks.Severity `json:"lock_fail_on,omitempty"`
+	Mode       Mode                       `json:"mode,omitempty"`
 	// ExitCode is the exit code of the command that made the report.
 	ExitCode int `json:"exit_code"`
 	// Incomplete is true if shards were merged and some are missing.

@@ -33,7 +33,7 @@ func (g Gate) exploration(j Job) explore.Exploration {
 	return explore.Exploration{
 		Executor: r.Executor, Child: r.Child, Workers: r.Pool, Until: r.Until, Out: r.Root, Done: g.Searched,
 		Lock: j.Lock, Seed: j.Seed, TTL: j.TTL, Topology: cluster.Topology(j.Topology), Server: j.Server,
-		Auto: true, Traits: j.Traits, Shrink: auto.FailOn(g.FailOn),
+		Auto: true, Traits: j.Traits, Shrink: auto.FailOn(cmp.Or(g.LockFailOn[j.Lock], g.FailOn)),
 	}
 }
 

@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/judge"
+	"github.com/holdfast-io/holdfast/internal/archive"
+)
+
+// baselineFile is a baseline with the locks that it is for. If there are none, it is for all locks.
+type baselineFile struct {
+	path  string
+	locks []string
+}
+
+func (b baselineFile) excludes(lock string) bool {
+	return b.locks != nil && !slices.Contains(b.locks, lock)
+}
+
+// entriesOf returns the findings that are about the file's locks.
+func (b baselineFile) entriesOf(findings []judge.Finding) []judge.Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(f judge.Finding) bool { return b.excludes(f.Lock) })
+}
+
+// baselineFiles are the baselines of one gate.
+type baselineFiles []baselineFile
+
+// with adds a lock and its file, which other locks may share.
+func (all baselineFiles) with(path, lock string) baselineFiles {
+	i := slices.IndexFunc(all, func(b baselineFile) bool { return filepath.Clean(b.path) == filepath.Clean(path) })
+	if i < 0 {
+		return append(all, baselineFile{path, []string{lock}})
+	}
+	all[i].locks = append(all[i].locks, lock)
+	return all
+}
+
+func (all baselineFiles) paths() (paths []string) {
+	for _, b := range all {
+		paths = append(paths, b.path)
+	}
+	return paths
+}
+
+// name returns how a report names the baseline. That is "" if there are several.
+func (all baselineFiles) name() string {
+	if len(all) != 1 {
+		return ""
+	}
+	return all[0].path
+}
+
+// read returns the entries of all files as one baseline. A file that is being created may be missing.
+func (all baselineFiles) read(mayBeMissing bool) (*archive.Baseline, error) {
+	joined := &archive.Baseline{}
+	for _, b := range all {
+		one, err := archive.ReadBaseline(b.path)
+		if errors.Is(err, os.ErrNotExist) && mayBeMissing {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		joined.Findings = append(joined.Findings, b.entriesOf(one.Findings)...)
+	}
+	return joined, nil
+}
+
+// update writes the findings of each lock to its file, and reevaluates the result.
+func (all baselineFiles) update(io streams, result *judge.Report) error {
+	for _, b := range all {
+		part := *result
+		isOfOtherLock := func(c judge.Case) bool { return b.excludes(c.Lock) }
+		part.Cases, part.Accepted = slices.DeleteFunc(slices.Clone(result.Cases), isOfOtherLock), nil
+		part.Evaluate()
+		part.Vanished = b.entriesOf(result.Vanished)
+		if err := updateBaseline(io, b.path, archive.ReadBaseline, &part); err != nil {
+			return err
+		}
+	}
+	updated, err := all.read(false)
+	if err != nil {
+		return err
+	}
+	result.Adopt(&judge.Baseline{File: all.name(), Findings: append([]judge.Finding{}, updated.Findings...)})
+	return nil
+}
