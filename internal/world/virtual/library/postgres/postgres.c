@@ -200,6 +200,12 @@ void *shmat(int id, const void *address, int flags) {
 	return memory;
 }
 
+// initdb would choose files in /dev/shm, which outlive it if it is killed. Without them it takes System V segments.
+int shm_open(const char *, int, mode_t) {
+	errno = ENOSYS;
+	return -1;
+}
+
 // mix is the output function of SplitMix64.
 static uint64_t mix(uint64_t x) {
 	x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9;
