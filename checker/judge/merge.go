@@ -18,7 +18,7 @@ func Merge(shards []*Report) (*Report, error) {
 	}
 	first := shards[0]
 	out := &Report{Suite: first.Suite, Baseline: first.Baseline, Shards: Shards{Of: first.Shards.Of}, RunID: first.RunID, FailOn: first.FailOn, Mode: first.Mode}
-	out.LockFailOn = first.LockFailOn
+	out.LockFailOn, out.Sources = first.LockFailOn, first.Sources
 	// Any result replaces a case that did not reach one.
 	order := []Status{CaseSkipped, CaseError, CaseUnknown, CasePassed, CaseKnown, CaseFailed}
 	cases := map[[2]int]Case{}
@@ -40,7 +40,7 @@ func Merge(shards []*Report) (*Report, error) {
 	slices.Sort(out.Shards.Have)
 	out.Shards.Have = slices.Compact(out.Shards.Have)
 	if out.Incomplete = len(out.Shards.Missing()) > 0; !out.Incomplete {
-		out.Shards = Shards{Of: 1, Have: []int{1}}
+		out.Shards, out.Sources = Shards{Of: 1, Have: []int{1}}, ""
 		if out.planned() != out.Suite.Runs {
 			return nil, fmt.Errorf("all shards are present, but have only %d of %d runs", out.planned(), out.Suite.Runs)
 		}
@@ -64,6 +64,8 @@ func mergeable(a, b *Report) error {
 		return errors.New("it was compared with another baseline")
 	case a.FailOn != b.FailOn || !maps.Equal(a.LockFailOn, b.LockFailOn):
 		return errors.New("it was run with another --fail-on")
+	case a.Sources != b.Sources:
+		return fmt.Errorf("%w: it has tested other code, or comes from another build of this program", ErrAnotherRun)
 	}
 	return nil
 }

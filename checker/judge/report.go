@@ -79,6 +79,8 @@ type Report struct {
 	Shards Shards `json:"shards"`
 	// RunID is shared by all shards of one execution of a gate.
 	RunID string `json:"run_id,omitempty"`
+	// Sources is a hash of the code that a shard without a RunID has tested.
+	Sources string `json:"sources,omitempty"`
 	// FailOn is the least severity that fails the suite; empty means that every finding does.
 	FailOn checks.Severity `json:"fail_on,omitempty"`
 	// LockFailOn replaces FailOn for the locks that have their own threshold.
