@@ -18,13 +18,16 @@ func TestKilledWorkersLeaveNoFiles(t *testing.T) {
 	put(t, others, "")
 	t.Cleanup(func() { _ = os.Remove(others) })
 	put(t, filepath.Join(dir, "job.py"), `
-import _posixshmem, os, signal, sys, tempfile
+import _posixshmem, os, sys, tempfile
 tempfile.mkstemp(dir=tempfile.mkdtemp())
 tempfile.mkstemp(dir=tempfile.mkdtemp(dir='/dev/shm', prefix=sys.argv[1]))
-_posixshmem.shm_open(f"/{sys.argv[1]}-{os.urandom(8).hex()}", os.O_CREAT | os.O_EXCL | os.O_RDWR)
+try:
+    _posixshmem.shm_open(f"/{sys.argv[1]}-new", os.O_CREAT | os.O_EXCL | os.O_RDWR)
+except FileExistsError:
+    pass
 _posixshmem.shm_open(f"/{sys.argv[1]}-of-another-program", os.O_CREAT | os.O_RDWR)
 print('created all of them')
-os.kill(os.getpid(), signal.SIGKILL)
+os._exit(0) # like a killed worker, it cleans nothing up
 `)
 	testIn(t, dir, append(env, "TMPDIR="+temp), "--plan=0s,0s/10s", "--once", "created all",
 		"--", "python3", "-S", "job.py", prefix).want(t, judge.ExitViolation, "created all of them")
