@@ -34,6 +34,8 @@ func TestWithin(t *testing.T) {
 		{"longer TTL", holdfast.Config{New: basic.New, Within: file, TTL: 12 * time.Second}, true, "NO HARM FOUND"},
 		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}},
 			false, "--- PASS: TestWithin/calm"},
+		{"explored", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}, Seeds: 1},
+			false, "--- PASS: TestWithin/calm"},
 		{"missing file", holdfast.Config{New: basic.New, Within: "missing.yaml"}, false, "read bounds"},
 	}
 	dir := t.TempDir()
@@ -49,7 +51,11 @@ func TestWithin(t *testing.T) {
 		switch os.Getenv(withinVariable) {
 		case c.name:
 			t.Setenv("HOLDFAST_TESTDATA", "")
-			holdfast.TestWith(t, c.config)
+			if c.name == "explored" {
+				holdfast.ExploreWith(t, c.config)
+			} else {
+				holdfast.TestWith(t, c.config)
+			}
 		case "":
 			cmd := exec.Command(self, "-test.run=^TestWithin$", "-test.v")
 			cmd.Dir, cmd.Env = dir, append(os.Environ(), withinVariable+"="+c.name)
