@@ -79,9 +79,13 @@ type Report struct {
 	Shards Shards `json:"shards"`
 	// RunID is shared by all shards of one execution of a gate.
 	RunID string `json:"run_id,omitempty"`
+	// Sources is a hash of the code that a shard without a RunID has tested.
+	Sources string `json:"sources,omitempty"`
 	// FailOn is the least severity that fails the suite; empty means that every finding does.
 	FailOn checks.Severity `json:"fail_on,omitempty"`
-	Mode   Mode            `json:"mode,omitempty"`
+	// LockFailOn replaces FailOn for the locks that have their own threshold.
+	LockFailOn map[string]checks.Severity `json:"lock_fail_on,omitempty"`
+	Mode       Mode                       `json:"mode,omitempty"`
 	// ExitCode is the exit code of the command that made the report.
 	ExitCode int `json:"exit_code"`
 	// Incomplete is true if shards were merged and some are missing.

@@ -33,7 +33,7 @@ func (g Gate) exploration(j Job) explore.Exploration {
 	return explore.Exploration{
 		Executor: r.Executor, Child: r.Child, Workers: r.Pool, Until: r.Until, Out: r.Root, Done: g.Searched,
 		Lock: j.Lock, Seed: j.Seed, TTL: j.TTL, Topology: cluster.Topology(j.Topology), Server: j.Server,
-		Auto: true, Traits: j.Traits, Shrink: auto.FailOn(g.FailOn),
+		Auto: true, Traits: j.Traits, Shrink: auto.FailOn(cmp.Or(g.LockFailOn[j.Lock], g.FailOn)),
 	}
 }
 
@@ -85,7 +85,7 @@ func (g Gate) runSearch(ctx context.Context, j Job, regressions []plannedCase) (
 }
 
 func (g Gate) search(ctx context.Context, j Job) (whole judge.Case, findings []plannedCase) {
-	search := auto.Search{Exploration: g.exploration(j), Size: g.Suite.Size}
+	search := auto.Search{Exploration: g.exploration(j), Size: g.Suite.Size, Effort: g.Suite.Efforts[j.Lock]}
 	if g.First || g.Found != nil {
 		search.Exploration.Interim = func(cases []judge.Case) bool {
 			g.watcher.see(cases...)
