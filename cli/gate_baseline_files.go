@@ -14,6 +14,17 @@ import (
 type baselineFile struct {
 	path  string
 	locks []string
+	// goTestLock, if set, is the lock of the entries that go test has written, which have no name.
+	goTestLock string
+}
+
+// read reads the file at path, which is that of b.
+func (b baselineFile) read(path string) (*archive.Baseline, error) {
+	baseline, err := archive.ReadBaseline(path)
+	if err == nil && b.goTestLock != "" {
+		baseline.RenameLock(judge.UnnamedLock, b.goTestLock)
+	}
+	return baseline, err
 }
 
 func (b baselineFile) excludes(lock string) bool {
@@ -32,9 +43,9 @@ type baselineFiles []baselineFile
 func (all baselineFiles) with(path, lock string) baselineFiles {
 	i := slices.IndexFunc(all, func(b baselineFile) bool { return filepath.Clean(b.path) == filepath.Clean(path) })
 	if i < 0 {
-		return append(all, baselineFile{path, []string{lock}})
+		return append(all, baselineFile{path: path, locks: []string{lock}, goTestLock: lock})
 	}
-	all[i].locks = append(all[i].locks, lock)
+	all[i].locks, all[i].goTestLock = append(all[i].locks, lock), ""
 	return all
 }
 
@@ -57,7 +68,7 @@ func (all baselineFiles) name() string {
 func (all baselineFiles) read(mayBeMissing bool) (*archive.Baseline, error) {
 	joined := &archive.Baseline{}
 	for _, b := range all {
-		one, err := archive.ReadBaseline(b.path)
+		one, err := b.read(b.path)
 		if errors.Is(err, os.ErrNotExist) && mayBeMissing {
 			continue
 		}
@@ -77,7 +88,7 @@ func (all baselineFiles) update(io streams, result *judge.Report) error {
 		part.Cases, part.Accepted = slices.DeleteFunc(slices.Clone(result.Cases), isOfOtherLock), nil
 		part.Evaluate()
 		part.Vanished = b.entriesOf(result.Vanished)
-		if err := updateBaseline(io, b.path, archive.ReadBaseline, &part); err != nil {
+		if err := updateBaseline(io, b.path, b.read, &part); err != nil {
 			return err
 		}
 	}

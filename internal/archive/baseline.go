@@ -126,6 +126,15 @@ func (b *Baseline) Add(f judge.Finding) {
 	b.Findings = append(b.Findings, f)
 }
 
+// RenameLock gives the entries of one lock the name that another front end has for it.
+func (b *Baseline) RenameLock(from, to string) {
+	for i := range b.Findings {
+		if b.Findings[i].Lock == from {
+			b.Findings[i].Lock = to
+		}
+	}
+}
+
 // Write atomically writes the sorted baseline. It does not touch a file that is already up to date.
 func (b *Baseline) Write(path string) error {
 	out := Baseline{Schema: judge.BaselineSchema, Findings: append([]judge.Finding{}, b.Findings...)}

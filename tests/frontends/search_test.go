@@ -4,6 +4,7 @@ package frontends
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ import (
 // TestSearchAnswersAgree runs the searches on one CPU. In a child process it is the user's test.
 func TestSearchAnswersAgree(t *testing.T) {
 	if os.Getenv(lockVariable) != "" {
-		holdfast.TestWith(t, holdfast.Config{New: constructor()})
+		holdfast.TestWith(t, config())
 		return
 	}
 	t.Run("bug", func(t *testing.T) {
@@ -28,6 +29,27 @@ func TestSearchAnswersAgree(t *testing.T) {
 	t.Run("unknown", func(t *testing.T) {
 		verifySearches(t, undeclaredTTL, expectation{result: unknown}, "GOMAXPROCS=1", ownProgram)
 	})
+}
+
+// A baseline that either front end has written accepts the same bug in the other.
+func TestGoTestAndTheGateShareABaseline(t *testing.T) {
+	dir := t.TempDir()
+	env := []string{lockVariable + "=release-without-owner-check", baselineVariable + "=" + filepath.Join(dir, "known.json")}
+	const test, program = "-test.run=^TestSearchAnswersAgree$", programVariable + "=" + ownProgram
+	for _, step := range []struct {
+		env, want string
+		args      []string
+	}{
+		{"HOLDFAST_ACCEPT=1", "ACCEPTED BUG", []string{test, "-test.short"}},
+		{program, "1 bug (1 known)", []string{"gate", "--quick", "--out="}},
+		{program, "1 finding added, 0 removed", []string{"gate", "--update-baseline", "--out="}},
+		{"HOLDFAST_ACCEPT=0", "1 bug (1 known)", []string{test, "-test.short"}},
+	} {
+		r := selfexec.Run(t, dir, append(env, step.env), step.args...)
+		if r.Code != 0 || !strings.Contains(r.Output(), step.want) {
+			t.Fatalf("%q: exit code %d, want 0 and %q:\n%s", step.args, r.Code, step.want, r.Output())
+		}
+	}
 }
 
 // runCount matches the number of runs in a headline. A lock that probing rejects has none in go test.
