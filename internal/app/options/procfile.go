@@ -18,12 +18,9 @@ type Procfile struct {
 	Programs map[string]Program
 	// Release is a shell command, or "".
 	Release string
-	// Skipped has the numbers of the lines that name no program. honcho and foreman skip them too.
-	Skipped []int
 }
 
 var (
-	entryName    = regexp.MustCompile(`^[\w-]+$`)
 	singleQuoted = regexp.MustCompile(`'[^']*'`)
 	// bashSyntax matches builtins, redirections and expansions that a POSIX shell lacks.
 	bashSyntax = regexp.MustCompile(`(^|[;&|({]|\b(if|then|else|do|while))\s*(source|shopt|declare|pushd|\[\[)\s|` +
@@ -35,22 +32,19 @@ func NeedsBash(command string) bool {
 	return bashSyntax.MatchString(singleQuoted.ReplaceAllString(command, "''"))
 }
 
-// ParseProcfile reads lines of the form "NAME: COMMAND", as package infile returns them. Its errors quote no command,
-// which may have a secret.
+// ParseProcfile reads comments and lines of the form "NAME: COMMAND", as package infile returns them. Any other line is
+// an error, because a program that is left out may have the bug. Its errors quote no command, which may have a secret.
 func ParseProcfile(text, dir string) (Procfile, error) {
 	file, lineOf := Procfile{Programs: map[string]Program{}}, map[string]int{}
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
-		if line == "" || strings.HasPrefix(line, "#") {
+		if line == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "//") {
 			continue
 		}
 		name, command, hasColon := strings.Cut(line, ":")
 		name, command = strings.TrimSpace(name), strings.TrimSpace(command)
 		switch {
-		case !hasColon || !entryName.MatchString(name):
-			file.Skipped = append(file.Skipped, i+1)
-			continue
-		case !plan.IsProgramName(name):
+		case !hasColon || !plan.IsProgramName(name):
 			return Procfile{}, fmt.Errorf("line %d is not of the form NAME: COMMAND, "+
 				"with a name of letters, digits, - and _, but not w with a number", i+1)
 		case command == "":

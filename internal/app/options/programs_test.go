@@ -15,7 +15,7 @@ func TestParseProcfile(t *testing.T) {
 	const want = "map[web:{[sh -c serve --at a:1 # all] <nil> map[] shop} x_1:{[sh -c work] <nil> map[] shop}] migrate"
 	for name, text := range map[string]string{
 		"plain":      "web: serve --at a:1 # all\nrelease: migrate\nx_1: work\n",
-		"with a gap": "# web: old\n\n  web:serve --at a:1 # all  \n\t\nrelease :\tmigrate\nx_1: work\n\n",
+		"with a gap": "# web: old\n// web: older\n\n  web:serve --at a:1 # all  \n\t\nrelease :\tmigrate\nx_1: work\n\n",
 	} {
 		for way, data := range saved.Variants(text) {
 			data, err := infile.Document(bytes.NewReader(data), 1<<10)
@@ -30,7 +30,10 @@ func TestParseProcfile(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"web: a\nw1: serve --token s3cr3t": "line 2 is not of the form",
-		"my web: a":                        "it has no program",
+		"my web: a":                        "line 1 is not of the form",
+		"web: a\nmail.worker: b":           "line 2 is not of the form",
+		"web: a \\\n  --token s3cr3t":      "line 2 is not of the form",
+		"<<<<<<< HEAD\nweb: a\n=======":    "line 1 is not of the form",
 		"web:  \n":                         "line 1: the program web has no command",
 		"web: a\r\n\r\nweb: b":             "line 3: the program web is already on line 1",
 		"# nothing\nrelease: a":            "it has no program",
