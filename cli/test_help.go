@@ -18,8 +18,8 @@ $HOLDFAST_DIR is an empty directory at the start of each run. $HOLDFAST_WORKER c
 invariant shows a bug. If no lock could have prevented it, it shows a design limit, which
 fails the test only with --fail-on limit. A pass needs evidence that the workers competed for
 what the invariant reads, and that the faults took effect. Otherwise the result is unknown.
-Without an invariant, only the locking is judged. What --serial would find is then printed
-as a suspicion, which fails nothing. See docs/how-to/serial.md.`,
+Without an invariant, a run fails if it misuses a lock or differs from runs of one worker at a
+time. With --serial, data that cannot be compared also prevents a pass. See docs/how-to/serial.md.`,
 		names: []string{"check", "once", "serial", "fail-on", "baseline"},
 		rare:  []string{"update-baseline", "serial-ignore", "lock-key", "data-key"},
 	},

@@ -41,8 +41,6 @@ type Case struct {
 	File string `json:"file,omitempty"`
 	// Findings are the unexpected results, whether or not they fail the case.
 	Findings []Finding `json:"findings,omitempty"`
-	// Suspected is true if the run is a suspicion about an application. It fails nothing, and is in no baseline.
-	Suspected bool `json:"suspected,omitempty"`
 	// Searched is the number of runs of a fault search.
 	Searched int `json:"searched,omitempty"`
 	// Classes is the number of its classes of plans if it has run all of them.
@@ -154,7 +152,7 @@ func (r *Report) rate(c *Case) []rating {
 
 // findingsOf returns the findings of a case with their severities. Only a margin's have a state.
 func (r *Report) findingsOf(c *Case) []rating {
-	if _, excused := r.inapplicable(c); excused || c.Run == nil || c.Suspected {
+	if _, excused := r.inapplicable(c); excused || c.Run == nil {
 		return nil
 	}
 	if c.Margin != nil {

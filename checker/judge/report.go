@@ -93,8 +93,6 @@ type Report struct {
 	Defects []Defect `json:"defects,omitempty"`
 	// Accepted has the defects that this execution has added to the baseline, as they were when they failed it.
 	Accepted []Defect `json:"-"`
-	// Suspicions has one entry per cause of the cases that are suspected.
-	Suspicions []Defect `json:"suspicions,omitempty"`
 	// NotTested lists what the suite could not test or left out.
 	NotTested []Gap `json:"not_tested,omitempty"`
 	// Findings has one entry per baseline identity, new ones first.
@@ -117,7 +115,7 @@ func (r *Report) Evaluate() {
 	r.Counts = map[Status]int{CaseFailed: 0, CaseError: 0, CaseUnknown: 0, CaseSkipped: 0, CaseKnown: 0, CasePassed: 0}
 	r.findNewSites()
 	rated := make([][]rating, len(r.Cases))
-	var defects, suspicions []Defect
+	var defects []Defect
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		rated[i] = r.evaluate(c)
@@ -126,9 +124,8 @@ func (r *Report) Evaluate() {
 			c.Picture = nil
 		}
 		defects = append(defects, defectsOf(c, rated[i])...)
-		suspicions = append(suspicions, c.Suspicions()...)
 	}
-	r.Defects, r.Suspicions = mergeDefects(defects), mergeDefects(suspicions)
+	r.Defects = mergeDefects(defects)
 	r.collectFindings(rated)
 	r.collectGaps(defects)
 	r.compareBaseline(slices.Concat(rated...))

@@ -34,8 +34,6 @@ type Summary struct {
 	// Facts are the paragraphs on what happened, and Invariant is the message of an application's check.
 	Facts     []string
 	Invariant string
-	// IsSuspicion is true if the message is from a comparison that the user has not asked for.
-	IsSuspicion bool
 	// Calls are the source line and its callers.
 	Calls []string
 	// Fix is advice, and Help the URL of the manual's page on the cause.

@@ -26,7 +26,8 @@ func (c *confirmer) consider(o *outcome) (err error) {
 // report confirms a finding and adds it, unless its cause is known.
 func (c *confirmer) report(f *finding.Finding) error {
 	isUnprovenLimit := c.evidence.limits[f.Cause()].isSet() && !c.found.counts(f)
-	if isUnprovenLimit || c.program.excuses(f) || !c.found.admit(f) {
+	isJudgedAlready := c.program.onlyCompares && !breaksInvariant(f)
+	if isUnprovenLimit || isJudgedAlready || c.program.excuses(f) || !c.found.admit(f) {
 		return nil
 	}
 	confirmed, err := c.confirm(f)

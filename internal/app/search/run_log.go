@@ -30,10 +30,13 @@ func keyOf(j Job) string {
 }
 
 func (l *runLog) add(j Job, t *trace.Trace) {
-	if l != nil && t != nil && l.events < maxLoggedEvents {
+	if l != nil && t != nil && !l.isFull() {
 		l.runs, l.events = append(l.runs, loggedRun{j, t}), l.events+len(t.Events)
 	}
 }
+
+// isFull reports whether the log keeps no further run.
+func (l *runLog) isFull() bool { return l.events >= maxLoggedEvents }
 
 // rewind makes each run so far answer one further request for its job. A search that asks for a job twice wants to
 // know whether both runs are equal, so it never gets one trace twice.

@@ -63,7 +63,7 @@ func (c *cases) answer(d *datadriven.TestData) ([]string, error) {
 		return nil, err
 	}
 	addState(t, d.Input)
-	switch judged := c.model.Judge(t, d.HasArg("required")); {
+	switch judged := c.model.Judge(t); {
 	case judged.IsBroken():
 		return []string{judged.Broken}, nil
 	case judged.Undecided != "":

@@ -151,9 +151,6 @@ func (m *Model) surplusOf(r result, peers []reference, shape string, items []ite
 		d := &difference{items: found}
 		d.message = fmt.Sprintf("%s %s %d times; with one worker at a time, at most %d",
 			quote(found[0]), x.verb, len(found), limit)
-		if m.work[shape].guard != unguarded {
-			d.once = m.onceFor(found[0], greatest(m.runs, count), x.byIdentity)
-		}
 		if x.byIdentity && m.mayBeTwoRounds(r, found) {
 			d.isUndecided = true
 			d.message += ". That is harmless if these are different rounds with a timestamp of the same second"

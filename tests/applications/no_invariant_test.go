@@ -14,18 +14,14 @@ var onlyWitness = flag.Bool("witness", false,
 	"give each program of TestWithoutInvariants its runs without faults and its witness, in place of a quick search")
 
 // TestWithoutInvariants measures what a search shows without --check, --once and --fail-on. With -v it prints how many
-// bugs it finds or suspects, and how many twins it does not suspect. It fails for a twin that fails.
+// bugs it finds, and how many twins pass. It fails for a twin that fails.
 func TestWithoutInvariants(t *testing.T) {
 	t.Run("bugs", func(t *testing.T) {
-		bugs := newRunCounts(t, "bugs found or suspected")
+		bugs := newRunCounts(t, "bugs found")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
 			switch r := searchWithoutInvariant(t, p, p.Broken, planOf(p)); {
 			case r.report.ExitCode == judge.ExitViolation:
 				t.Logf("found: %s", r.report.Defects[0].Violation.Cause)
-				bugs.add(r)
-			case len(r.report.Suspicions) > 0:
-				d := r.report.Suspicions[0]
-				t.Logf("suspected: %s (the witness has %s): %s", d.Violation.Cause, p.Answer.Cause, d.Message)
 				bugs.add(r)
 			default:
 				bugs.miss(p.Name)
@@ -33,15 +29,12 @@ func TestWithoutInvariants(t *testing.T) {
 		})
 	})
 	t.Run("twins", func(t *testing.T) {
-		twins := newRunCounts(t, "twins not suspected")
+		twins := newRunCounts(t, "twins that do not fail")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
 			switch r := searchWithoutInvariant(t, p, p.Fixed, planOf(p)); {
 			case r.report.ExitCode == judge.ExitViolation:
 				twins.miss(p.Name + " (accused)")
-				t.Errorf("ACCUSED: %s", r.report.Defects[0].Title)
-			case len(r.report.Suspicions) > 0:
-				t.Logf("suspected: %s", r.report.Suspicions[0].Message)
-				twins.miss(p.Name)
+				t.Errorf("ACCUSED: %s: %s", r.report.Defects[0].Title, r.report.Defects[0].Message)
 			default:
 				twins.add(r)
 			}
