@@ -121,6 +121,16 @@ func renewsWithUnloadedScript(n node) {
 	n.unlock("lock")
 }
 
+func locksInWrongUnit(n node) {
+	lease := 30 * time.Millisecond
+	if n.fixed {
+		lease = 30 * time.Second
+	}
+	n.lockFor("lock", lease)
+	n.store(n.readFor(0))
+	n.unlock("lock")
+}
+
 func extendsInWrongUnit(n node) {
 	milliseconds := 2
 	if n.fixed {

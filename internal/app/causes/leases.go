@@ -136,6 +136,17 @@ func leaseEnd(h *facts.Hold) string {
 	return fmt.Sprintf("w%d's lease of %s ended at %.3fs", h.Worker, h.Key, h.To.Seconds())
 }
 
+// leaseTooShort applies if the lease of a delayed holder has ended within an everyday pause.
+//
+//	w1      acquire  paused ...............  write
+//	lease   |--30 ms--|
+func leaseTooShort(f *facts.Facts) *Evidence {
+	if l := firstLapse(f); l != nil && f.NeedsOnlyEverydayPause(l) {
+		return describeLapse(f, l)
+	}
+	return nil
+}
+
 // leaseShortened applies if a holder's own request has reduced the TTL, so that its lease ended early.
 //
 //	w1      acquire  PEXPIRE 30        write

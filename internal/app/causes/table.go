@@ -19,6 +19,7 @@ const (
 	ForeignRelease    ID = "foreign-release"
 	RenewalStops      ID = "renewal-stops"
 	PausedHolder      ID = "paused-holder"
+	SlowCall          ID = "slow-call"
 	DelayedHolder     ID = "delayed-holder"
 	MarkerExpired     ID = "marker-expired"
 	WorkOutlastsLease ID = "work-outlasts-lease"
@@ -165,7 +166,7 @@ var table = []Cause{
 		},
 	},
 	{
-		ID: "slow-call", Severity: checks.Limit,
+		ID: SlowCall, Severity: checks.Limit,
 		Title: "a call that takes longer than the lease breaks the invariant",
 		Fix:   "Renew the lease while waiting. " + fence,
 		rules: []rule{
@@ -177,6 +178,13 @@ var table = []Cause{
 		Title: "a holder that a fault delays beyond its lease breaks the invariant",
 		Fix:   fence,
 		rules: []rule{when(broken, lapse(facts.HolderDelayed, facts.PrimaryMissing, facts.ServerMissing))},
+	},
+	{
+		ID: "lease-too-short", Severity: checks.Bug,
+		Title: "the lease does not survive an everyday pause",
+		Fix: "Check whether your library expects seconds or milliseconds. " +
+			"Make the lease much longer than the work, or renew it well before its end.",
+		rules: []rule{refines(PausedHolder, stored(leaseTooShort)), refines(SlowCall, stored(leaseTooShort))},
 	},
 	{
 		ID: "renewal-fails", Severity: checks.Bug,

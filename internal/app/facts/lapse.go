@@ -137,6 +137,17 @@ func (f *Facts) MinimumDelay(l *Lapse) time.Duration {
 	return max(rest-working, 0)
 }
 
+// EverydayPause is a delay that any process meets, as in a garbage collection or on a busy host.
+const EverydayPause = 200 * time.Millisecond
+
+// NeedsOnlyEverydayPause reports whether a holder has lost its lease although nothing had delayed it for longer than
+// [EverydayPause] by then. A delay before the hold counts too, because it may have shortened a lease that is a stored
+// time.
+func (f *Facts) NeedsOnlyEverydayPause(l *Lapse) bool {
+	const delays = trace.Paused | trace.SlowReply
+	return f.LockOf(l.Hold).IsLease() && !f.Had(^delays) && f.DelayOf(l.Worker, delays, 0, l.To) <= EverydayPause
+}
+
 // isMeantToExpire reports whether a hold's expiry is normal for its key, as it is for a throttle.
 func (f *Facts) isMeantToExpire(h *Hold) bool {
 	lock := f.LockOf(h)
