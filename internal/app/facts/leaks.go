@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-io/holdfast/core/lists"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -21,6 +22,8 @@ type Leak struct {
 	Exception int
 	// VainRelease is the holder's attempt to release the lock, or -1.
 	VainRelease int
+	// IsReadBack is true if that attempt is only a read, with which the owner of a marker may end too.
+	IsReadBack bool
 	// Refusal is a request of a worker that the leak has kept out, or -1.
 	Refusal int
 }
@@ -67,7 +70,38 @@ func (f *Facts) finishOf(h *Hold) *Leak {
 		return nil
 	}
 	leak.Exception, leak.Refusal = f.exceptionOf(h, leak.Finished+trace.ReplyTime), f.keptOutBy(leak)
+	leak.IsReadBack = leak.VainRelease >= 0 && f.onlyReadsBack(leak)
 	return leak
+}
+
+// onlyReadsBack reports whether nothing but a read suggests that a leak's holder means to release its key. A program
+// that releases the key on another path, or whose refused workers wait for the key, uses it as a lock.
+func (f *Facts) onlyReadsBack(leak *Leak) bool {
+	isAwaited := leak.Refusal >= 0 && f.waitsForKey(leak.Refusal, leak.Hold)
+	return f.Events[leak.VainRelease].Does(trace.Get) && !f.LockOf(leak.Hold).Released && !isAwaited
+}
+
+// waitsForKey reports whether a refused job or request asks for the key of a hold again. A loop does so anyway.
+func (f *Facts) waitsForKey(refusal int, h *Hold) bool {
+	asksAgain := f.After(refusal).AnyIndex(func(i int) bool { return f.SameShape(i, h.Acquire) })
+	return asksAgain && !f.Profile.Workload.Loops()
+}
+
+// RepeatsWorkUnder reports whether the second holder of a key with a pattern does what the first one has done. It takes
+// the same steps, and its reads show nothing of the first holder's work.
+func (f *Facts) RepeatsWorkUnder(pattern string) bool {
+	holds := lists.Filter(f.Holds, func(h *Hold) bool { return h.Key.Pattern == pattern })
+	if len(holds) < 2 {
+		return false
+	}
+	workOf := func(h *Hold) []int {
+		return f.During(h).UpTo(f.vainRelease(h)).Indices(f.UsesData)
+	}
+	return slices.EqualFunc(workOf(holds[0]), workOf(holds[1]), func(a, b int) bool {
+		first, second := &f.Events[a], &f.Events[b]
+		onlyWrites := first.Write && !first.Does(trace.Take)
+		return f.SameShape(a, b) && (onlyWrites || first.Reply == second.Reply)
+	})
 }
 
 // lastUse returns the last step of a holder that a lone worker takes only under the lock, or else the acquire.
@@ -107,7 +141,8 @@ func (f *Facts) vainRelease(h *Hold) int {
 	onlyReads := e.Does(trace.Get) && len(asks) == 1 && isLastRequest && followsAllWork
 	const maxLease = 10 * time.Minute // a key that lasts longer may be a marker that is only read back
 	isBrief := h.TTL > 0 && h.TTL <= maxLease
-	if (isDenied && isUnexpected) || (onlyReads && isBrief) {
+	isMarker := slices.Contains(f.Profile.ReadBack, h.Key.Pattern)
+	if (isDenied && isUnexpected) || (onlyReads && isBrief && !isMarker) {
 		return last
 	}
 	return -1
