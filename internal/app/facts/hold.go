@@ -61,6 +61,8 @@ type Hold struct {
 	// firstToken is the token with which the hold was granted, and stored is the request that has set Token.
 	firstToken string
 	stored     int
+	// cutBy is the holder's request that has cut the key's TTL to almost nothing, or 0.
+	cutBy int
 	// expires is when the key ends, according to the latest access of any worker.
 	expires time.Duration
 	// shared is true if the key had another holder at the same time.

@@ -107,6 +107,23 @@ func (f *Facts) endingBy(h *Hold, a *trace.Access, worker int, isReplaced bool) 
 	return Deleted
 }
 
+// releaseByExpiry ends each hold whose holder has cut its TTL to almost nothing after its work. A holder that has not
+// begun to work, or that still renews or releases the lock, has shortened its lease by mistake.
+//
+//	w1  SET lock t1 NX PX 5000   work   PEXPIRE lock 1
+func (f *Facts) releaseByExpiry() {
+	for _, h := range f.Holds {
+		if h.cutBy == 0 {
+			continue
+		}
+		next := f.After(h.cutBy).FindIndex(func(i int) bool { return f.Mentions(i, h.Key) })
+		isDone := next < 0 || f.SameShape(next, h.Acquire)
+		if isDone && f.After(h.Acquire).UpTo(h.cutBy).AnyIndex(func(i int) bool { return !f.Mentions(i, h.Key) }) {
+			h.finish(h.cutBy, f.Events[h.cutBy].At, Released)
+		}
+	}
+}
+
 // expireAbandoned changes the ending of the holds that a rival may have ended with good reason. A rival can have a
 // timeout that the trace does not show, and the experiment in which rivals wait tests that.
 func (f *Facts) expireAbandoned() {
@@ -195,7 +212,12 @@ func (f *Facts) observeExpiry(h *Hold, a *trace.Access, worker int) {
 	}
 	hasLease := h.IsPassive || (h.TTL > 0 && !h.Persists && h.Token != "")
 	switch {
-	case worker == h.Worker || !hasLease || f.withdrawn[a.Event]:
+	case !hasLease || f.withdrawn[a.Event]:
+	case worker == h.Worker:
+		endsAtOnce := a.PTTL >= 0 && a.Deadline()-a.At <= trace.BriefPause
+		if endsAtOnce && a.Deadline() < h.expires-trace.BriefPause {
+			h.cutBy = a.Event
+		}
 	case gain > trace.BriefPause/2 && (isPlain || f.renewsLostLease(a.Event, h)):
 		h.ExtendedBy = append(h.ExtendedBy, a.Event)
 	case gain < -trace.BriefPause && isPlain:
