@@ -58,7 +58,7 @@ func (c *confirmer) refute(o *outcome, j Job) (*outcome, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case trial.provesNothing(), c.lacksWork(trial, o):
+	case trial.provesNothing(), c.lacksWork(trial, o), preventsDueWork(trial, o):
 		c.noteUntested(o)
 		return nil, nil
 	case !trial.IsBroken():
@@ -77,6 +77,13 @@ func (c *confirmer) lacksWork(trial, original *outcome) bool {
 		return false
 	}
 	return !trial.facts.IsDamaged() || trial.facts.TotalWork() < original.facts.TotalWork()
+}
+
+// preventsDueWork reports whether the invariant may hold in an experiment only because no work has become due while the
+// database's clock was stopped.
+func preventsDueWork(trial, original *outcome) bool {
+	didNothing := trial.Unmatched || trial.facts.TotalWork() < min(original.facts.TotalWork(), 1)
+	return trial.Experiment.StopsDatabaseClock && didNothing
 }
 
 // clearMarker tests a marker whose expiry was necessary for a failure. Beside a real lock, such a key may only
