@@ -51,13 +51,6 @@ func (d *driver) noteGaps() {
 	if p.Faults < 2 {
 		e.omit(SingleFaults)
 	}
-	locks, data := p.learner.UnusedPatterns()
-	if locks != nil {
-		e.omit(UnusedPattern, "--lock-key", listNames(locks))
-	}
-	if data != nil {
-		e.omit(UnusedPattern, "--data-key", listNames(data))
-	}
 }
 
 // takesJob reports whether a worker gets its work from another program, or from a queue in Redis.
