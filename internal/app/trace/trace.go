@@ -39,6 +39,9 @@ const (
 	StopGrace = 30 * time.Second
 )
 
+// MigrationErrors begins the remark on a migration that has printed SQL errors, and has succeeded all the same.
+const MigrationErrors = "the migration went on after "
+
 // Trace is the record of a run.
 type Trace struct {
 	Conditions
