@@ -14,8 +14,8 @@ import (
 func TestParseProcfile(t *testing.T) {
 	const want = "map[web:{[sh -c serve --at a:1 # all] <nil> map[] shop} x_1:{[sh -c work] <nil> map[] shop}] migrate"
 	for name, text := range map[string]string{
-		"plain":      "web: serve --at a:1 # all\nrelease: migrate\nx_1: work\n",
-		"with a gap": "# web: old\n// web: older\n\n  web:serve --at a:1 # all  \n\t\nrelease :\tmigrate\nx_1: work\n\n",
+		"plain": "web: serve --at a:1 # all\nrelease: migrate\nx_1: work\n",
+		"loose": "# web: old\n// web: older\n\n  web:serve --at a:1 # all  \n\t\nrelease :\tmigrate\nx_1: work\n\n",
 	} {
 		for way, data := range saved.Variants(text) {
 			data, err := infile.Document(bytes.NewReader(data), 1<<10)
