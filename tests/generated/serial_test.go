@@ -146,7 +146,38 @@ func (t tester) printAnswers(counts map[string]answers, cost time.Duration) {
 		t.Fatal("no program with a known answer was selected")
 	}
 	for _, class := range []string{repeated, halved, misused, correct} {
-		fmt.Printf("%s: %s\n", class, counts[class])
+		if count, ok := counts[class]; ok {
+			fmt.Printf("%s: %s\n", class, count)
+		}
 	}
 	fmt.Printf("They took %.0f CPU seconds\n", cost.Seconds())
+}
+
+// TestCorrectWithoutInvariant demands that no correct command fails the test that needs no flag.
+func TestCorrectWithoutInvariant(test *testing.T) {
+	t := newTester(test)
+	began := usage.CPU()
+	g := t.grader(mode{quick: true, first: true})
+	var count answers
+	for r := range sample(g.GradeAlone, t.selection(correctCommands), *programsFlag) {
+		count = count.with(r.Verdict)
+		printIfWrong(correct, g, r)
+		if r.Verdict.Fails() {
+			t.Errorf("a correct program fails: %s", showCommand(r.Spec))
+		}
+	}
+	t.printAnswers(map[string]answers{correct: count}, usage.CPU()-began)
+}
+
+// correctCommands returns the correct programs of a seed as commands without an invariant.
+func correctCommands(seed uint64) iter.Seq[program.Spec] {
+	return func(yield func(program.Spec) bool) {
+		for s := range generator.SerialPrograms(seed) {
+			s = withoutLog(s)
+			s.Invariant = program.None
+			if s.Bug == program.None && !yield(s) {
+				return
+			}
+		}
+	}
 }
