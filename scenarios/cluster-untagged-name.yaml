@@ -12,6 +12,8 @@ workload: {locks: [orders], hold: 0.1ttl}
 length: 0.6ttl
 expect:
   default: {exclusion: pass, updates: pass, linearizability: pass, lease: pass, orphans: pass, liveness: pass}
-  # Its acquire script also increments a counter.
+  # Their acquire scripts also increment a counter.
   basic+fence: {exclusion: unknown, updates: unknown, fencing: unknown, linearizability: unknown, lease: unknown, liveness: no-grant, coverage: unknown}
+  reentrant+fence: {exclusion: unknown, updates: unknown, fencing: unknown, linearizability: unknown, lease: unknown, liveness: no-grant, coverage: unknown}
+  watchdog+fence: {exclusion: unknown, updates: unknown, fencing: unknown, linearizability: unknown, lease: unknown, liveness: no-grant, coverage: unknown}
 coverage: {contention: true}

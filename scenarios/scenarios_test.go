@@ -75,6 +75,10 @@ func TestTheTable(t *testing.T) {
 	lost["reference"] = cell{"any", ""} // it may learn of the loss first
 	held := all(ok)
 	delete(held, "redlock")
+	guarded := map[string]cell{"reference": ok}
+	for _, lock := range []string{"basic", "reentrant", "watchdog", "service"} {
+		guarded[lock+"+fence"] = cell{overrun, pass}
+	}
 	table := map[string]map[string]cell{
 		"calm":                        all(ok),
 		"cluster-failover":            lost,
@@ -84,7 +88,7 @@ func TestTheTable(t *testing.T) {
 		"cluster-as-independent":      {"redlock": {"unknown", "unknown"}},
 		"slow-work":                   but(over, map[string]cell{"watchdog": ok, "service": ok, "reference": ok}),
 		"kleppmann-gc-pause":          but(over, map[string]cell{"reference": late}),
-		"kleppmann-fencing":           {"basic+fence": {overrun, pass}, "service+fence": {overrun, pass}, "reference": ok},
+		"kleppmann-fencing":           guarded,
 		"redlock-fence":               {"redlock+fence": ok},
 		"pause-during-acquire":        but(over, map[string]cell{"redlock": ok, "reference": ok}),
 		"delayed-write":               all(late),
@@ -92,7 +96,7 @@ func TestTheTable(t *testing.T) {
 		"crash-restart-amnesia":       all(broke),
 		"crash-restart-keep":          all(ok),
 		"paused-holders":              {"basic": over, "redlock": over},
-		"paused-holders-guarded":      {"basic+fence": {overrun, pass}, "service+fence": {overrun, pass}, "reference": ok},
+		"paused-holders-guarded":      guarded,
 		"delayed-restart":             {"redlock": ok},
 		"failover-before-replication": single,
 		"failover-cut-replicas":       {"basic": broke, "basic+wait": ok},

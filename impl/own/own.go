@@ -159,6 +159,8 @@ func serviceEntry() impl.Spec {
 func fenced() []impl.Spec {
 	return []impl.Spec{
 		withFence(Basic(), basic.NewFenced),
+		withFence(reentrantEntry(), reentrant.NewFenced),
+		withFence(watchdogEntry(), watchdog.NewFenced),
 		withFence(serviceEntry(), service.NewFenced),
 		withFence(Redlock(), redlock.NewFenced, "the fencing token, the largest counter in the quorum, is not monotonic (redlock-fence)"),
 	}

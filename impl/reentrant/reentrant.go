@@ -26,6 +26,8 @@
 //     the release until its TTL (partition-holder).
 //   - No loss notice, no validity, and acquire does not measure its own
 //     duration (kleppmann-gc-pause, pause-during-acquire, delayed-write).
+//     [NewFenced] adds a fencing token, which lets a resource reject a late
+//     write (kleppmann-fencing).
 //   - Safety depends on one node's memory and clock (crash-restart-amnesia,
 //     failover-before-replication, kleppmann-clock-jump).
 package reentrant

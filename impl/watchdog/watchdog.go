@@ -12,7 +12,8 @@
 //     while the next client holds the lock (renewal-blip, partition-holder,
 //     kleppmann-gc-pause).
 //   - A pause also stops the renewer, and the late write is sent when the holder resumes
-//     (kleppmann-gc-pause, delayed-write).
+//     (kleppmann-gc-pause, delayed-write). [NewFenced] adds a fencing token, which lets a
+//     resource reject it (kleppmann-fencing).
 //   - Like basic, Acquire does not measure its own duration (pause-during-acquire).
 //   - Safety depends on one node's memory and clock (crash-restart-amnesia,
 //     failover-before-replication, kleppmann-clock-jump).
@@ -88,19 +89,27 @@ func New(env impl.Env) (impl.Lock, error) {
 // [impl.ErrNotObtained] when the wait limit passes; otherwise the first failure, including an
 // ended ctx, as classified by [impl.FromRedis].
 func (l *Lock) Acquire(ctx context.Context) (impl.Lease, error) {
+	if err := l.poll(ctx, l.set); err != nil {
+		return nil, err
+	}
+	return l.granted(), nil
+}
+
+// poll repeats an attempt for as long as it returns redis.Nil, up to the wait limit.
+func (l *Lock) poll(ctx context.Context, attempt func(context.Context) error) error {
 	for start := time.Now(); ; {
-		err := l.set(ctx)
+		err := attempt(ctx)
 		if err == nil {
-			return l.granted(), nil
+			return nil
 		}
 		if !errors.Is(err, redis.Nil) {
-			return nil, impl.FromRedis("acquire", l.node, l.key, err)
+			return impl.FromRedis("acquire", l.node, l.key, err)
 		}
 		if time.Since(start)+l.pollEvery > l.waitLimit {
-			return nil, impl.ErrNotObtained.With("acquire", l.node, l.key, nil)
+			return impl.ErrNotObtained.With("acquire", l.node, l.key, nil)
 		}
 		if err := wait.For(ctx, l.pollEvery); err != nil {
-			return nil, impl.FromRedis("acquire", l.node, l.key, err)
+			return impl.FromRedis("acquire", l.node, l.key, err)
 		}
 	}
 }

@@ -130,3 +130,24 @@ func TestCloseJoinsTheRenewer(t *testing.T) {
 		}
 	})
 }
+
+// The second client polls throughout a renewed hold, and its refused attempts use up no token.
+func TestFenced(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		env := redistest.Env(ttl, redistest.Start(t, 1)[0])
+		a, b := redistest.Client(t)(watchdog.NewFenced(env)), redistest.Client(t)(watchdog.NewFenced(env))
+		first := redistest.Acquire(t, a)
+		released := make(chan error, 1)
+		time.AfterFunc(2*ttl, func() { released <- first.Release(t.Context()) })
+		second := redistest.Acquire(t, b)
+		if err := <-released; err != nil {
+			t.Errorf("release after two TTLs: %v", err)
+		}
+		for i, lease := range []impl.Lease{first, second} {
+			if got := lease.(impl.Fencer).Fence(); got != uint64(i+1) {
+				t.Errorf("grant %d has fence %d", i+1, got)
+			}
+		}
+	})
+}

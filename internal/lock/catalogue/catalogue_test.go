@@ -143,7 +143,7 @@ func TestNames(t *testing.T) {
 	}
 	want := []string{
 		"basic", "reentrant", "watchdog", "redlock", "service",
-		"basic+fence", "service+fence", "redlock+fence", "reference",
+		"basic+fence", "reentrant+fence", "watchdog+fence", "service+fence", "redlock+fence", "reference",
 	}
 	if !slices.Equal(names, want) {
 		t.Errorf("names %v, want %v", names, want)

@@ -32,8 +32,8 @@ var goLocks = []goLock{
 	{name: "redislock+retry", pkg: "github.com/bsm/redislock", unused: []string{"luaPTTL"}},
 	{name: "redsync", pkg: "github.com/go-redsync/redsync/v4", unused: []string{"touchWithSetNXScript"}, isSlow: true},
 	{name: "basic", pkg: "./impl/basic", unused: []string{"grantWithFence"}},
-	{name: "reentrant", pkg: "./impl/reentrant"},
-	{name: "watchdog", pkg: "./impl/watchdog"},
+	{name: "reentrant", pkg: "./impl/reentrant", unused: []string{"grantWithFence"}},
+	{name: "watchdog", pkg: "./impl/watchdog", unused: []string{"grantWithFence"}},
 	{name: "redlock", pkg: "./impl/redlock", unused: []string{"grantWithFence"}, isSlow: true},
 	{name: "service", pkg: "./impl/service", unused: []string{"grantWithFence"}},
 }
