@@ -158,9 +158,12 @@ type Spec struct {
 	// bug. It is empty otherwise.
 	Unsafe string
 
-	// Mutant means that the lock has one deliberate bug. TwinOf names the lock without that bug.
+	// Mutant means that the lock has one deliberate flaw. TwinOf names the lock without that flaw.
 	Mutant bool
 	TwinOf string
+	// Severity is that of a mutant's worst confirmed finding that its twin lacks: "bug", "availability" or "limit".
+	// It is "none" if there is no such finding, and empty for other locks.
+	Severity string
 
 	// Weaknesses lists the known weaknesses, each followed in parentheses by a scenario that
 	// demonstrates it.

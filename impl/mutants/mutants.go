@@ -2,7 +2,8 @@
 // twin) with one step implemented incorrectly, and the harness must distinguish it from its
 // twin with a named scenario and check. The faulty steps are in one directory per lock.
 //
-// Mutants test the harness itself. A mutant also inherits the weaknesses of its twin.
+// Mutants test the harness itself. A mutant also inherits the weaknesses of its twin. The judge does not call every
+// faulty step a bug: see [Mutant.Severity].
 package mutants
 
 import "github.com/holdfast-io/holdfast/impl"
@@ -13,6 +14,8 @@ type Mutant struct {
 	TwinOf string // the lock without the bug
 	About  string // the bug and its consequence
 	New    impl.New
+	// Severity is the value for [impl.Spec.Severity]. [All] sets it.
+	Severity string
 }
 
 // All is the table of mutants, in the order in which reports show them.
@@ -22,6 +25,9 @@ func All() []Mutant {
 		releases(), ttls(), identifiers(), steps(), answers(), renewals(), moreRenewals(), leases(), quorums(), advanced(), waiters(),
 	} {
 		all = append(all, part...)
+	}
+	for i := range all {
+		all[i].Severity = severityOf(all[i].Name)
 	}
 	return all
 }

@@ -31,7 +31,7 @@ func Five() []string {
 	return names
 }
 
-// Mutants returns the locks with one deliberate bug each. They are otherwise identical to their twins.
+// Mutants returns the locks with one deliberate flaw each. They are otherwise identical to their twins.
 func Mutants() []impl.Spec {
 	twins := slices.Concat(own.All(), own.Advanced(), Variants())
 	var entries []impl.Spec
@@ -39,7 +39,7 @@ func Mutants() []impl.Spec {
 		at := slices.IndexFunc(twins, func(e impl.Spec) bool { return e.Name == m.TwinOf })
 		e := twins[at] // a test checks that every twin exists
 		e.Name, e.About, e.New, e.Mutant, e.TwinOf = m.Name, m.About, m.New, true, m.TwinOf
-		e.Unsafe = m.About
+		e.Unsafe, e.Severity = m.About, m.Severity
 		entries = append(entries, e)
 	}
 	return entries

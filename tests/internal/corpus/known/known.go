@@ -53,6 +53,8 @@ type Entry struct {
 	Twin string
 	// Witness is the single run that shows the bug.
 	Witness Witness
+	// BugOnlyInGate marks a Mutant in which the gate finds a bug, although its witness shows none.
+	BugOnlyInGate bool
 	// Missed is why holdfast does not find the bug, if it does not.
 	Missed string
 	// Source is where the bug was reported, and Group its heading in the documentation.
