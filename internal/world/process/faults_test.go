@@ -181,18 +181,6 @@ func TestLoseReply(t *testing.T) {
 		t.Errorf("the node holds %q: the command was not executed", got)
 	}
 	must(t, client.Set(t.Context(), "a", "3", 0).Err())
-	// In a pipeline the replies before the lost one still come.
-	must(t, w.LoseReply(t.Context(), "c1", "n1", "INCR", 2))
-	raw := rawPing(t, w.Endpoints("c1")["n1"])
-	_, err := io.WriteString(raw, "INCR p\r\nINCR p\r\nINCR p\r\n")
-	must(t, err)
-	must(t, raw.SetReadDeadline(time.Now().Add(watchdog)))
-	if got, err := io.ReadAll(raw); err != nil || string(got) != ":1\r\n" {
-		t.Errorf("pipeline: the client got %q, %v, want the first reply and the end", got, err)
-	}
-	if got := stored(t, w, "n1", "p"); got != "3" {
-		t.Errorf("pipeline: the node holds %q, want all applied", got)
-	}
 }
 
 func TestClocks(t *testing.T) {

@@ -78,7 +78,7 @@ func (j *junction) route(c net.Conn) (addr string, hello []byte, err error) {
 		j.w.cfg.Log.Warn("a connection from an unknown source", "to", j.endpoint, "from", c.RemoteAddr().String(), "caller", caller)
 		return "", nil, fmt.Errorf("an unknown source connected to %s", j.endpoint)
 	}
-	if fromAdapter && p.Resp {
+	if fromAdapter && p.Protocol == proxies.Redis {
 		addr, err = j.namingRelay(caller, p.Addr)
 		return addr, nil, err
 	}

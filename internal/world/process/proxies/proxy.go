@@ -1,6 +1,7 @@
 // Package proxies forwards TCP traffic between clients and real servers. It cuts and delays individual
-// directions, drops individual replies, and relays connections. gate.go handles the bytes in transit,
-// proxy.go the connections of one pair, and relay.go addresses that several processes dial.
+// directions, loses, delays or refuses individual commands, and relays connections. gate.go handles the bytes in
+// transit, requests.go and replies.go the messages among them, proxy.go the connections of one pair, and relay.go
+// addresses that several processes dial.
 package proxies
 
 import (
@@ -25,10 +26,15 @@ var proxyIDs atomic.Int64
 type Proxy struct {
 	id     string
 	Dialer string // a client, or a node that replicates
-	Resp   bool   // the traffic is Redis requests and replies, which are counted
 	toxi   *toxiproxy.Proxy
 	Dirs   func(cluster.Link) *Direction // looks up any link of the world
 	Addr   string                        // the address that the dialer dials; it never changes
+
+	Protocol Protocol
+	// Handshake lists the commands that set up a connection, which a strike does not count.
+	Handshake []string
+	// OnCommand may be nil. The reply waits until it returns. It is called from one goroutine for each connection.
+	OnCommand func(Command)
 
 	mu      sync.Mutex
 	Target  string // the node behind it, or the resource
@@ -72,7 +78,9 @@ func (p *Proxy) newSide(up bool) *side {
 	link := cluster.Link{From: p.Dialer, To: p.Target}
 	c := p.pending
 	if up {
-		c = &conn{dead: make(chan struct{})}
+		c = &conn{
+			link: link, protocol: p.Protocol, handshake: p.Handshake, onCommand: p.OnCommand, dead: make(chan struct{}),
+		}
 		p.pending = c
 		p.conns[c] = struct{}{}
 		for old := range p.conns {
@@ -86,7 +94,15 @@ func (p *Proxy) newSide(up bool) *side {
 		p.pending = nil
 		link = link.Back()
 	}
-	return &side{conn: c, dir: p.Dirs(link), up: up, resp: p.Resp}
+	s := &side{conn: c, dir: p.Dirs(link)}
+	switch {
+	case p.Protocol == Opaque:
+	case up:
+		s.requests = &requestStream{conn: c, dir: s.dir}
+	default:
+		s.replies = &replyStream{conn: c}
+	}
+	return s
 }
 
 // Pass opens or shuts the proxy. Shutting it closes its connections and refuses new ones.
