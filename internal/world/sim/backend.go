@@ -189,3 +189,9 @@ func Refuses(reply, name string, args []string) bool {
 	script := strings.HasPrefix(name, "EVAL") || strings.HasPrefix(name, "FCALL")
 	return errorStates[errorStateOf(reply)].refuses(requestTraits{name: name, own: c.flags, some: c.flags, every: c.flags, keyed: len(c.keys(name, args)) > 0, script: script})
 }
+
+// Keys returns the keys among the arguments of a command. For a script, these are the declared ones.
+func Keys(name string, args []string) []string {
+	c, _ := find(name, args) // an unknown command has none
+	return c.keys(name, args)
+}
