@@ -48,7 +48,8 @@ func worldsToStrike(t *testing.T) (own, existing *World) {
 	t.Helper()
 	own = start(t, cluster.Single, 1, 1)
 	existing, err := Start(t.Context(), Config{
-		Topology: cluster.Single, Nodes: 1, Clients: 1, Existing: []Existing{{Addr: own.nodes["n1"].addr}}, KeyMark: "lock",
+		Topology: cluster.Single, Nodes: 1, Clients: 1,
+		Existing: []Existing{{Addr: own.nodes["n1"].addr}}, KeyMark: "lock",
 	})
 	must(t, err)
 	t.Cleanup(func() { must(t, existing.Close()) })

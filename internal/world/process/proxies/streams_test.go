@@ -31,7 +31,8 @@ func newStreams(protocol Protocol, strikes ...cluster.Strike) *streams {
 func (s *streams) send(requests string) (got string) {
 	for i := range len(requests) {
 		pass, goOn := s.requests.feed([]byte{requests[i]})
-		if got += string(pass); !goOn {
+		got += string(pass)
+		if !goOn {
 			return got + "END"
 		}
 	}
@@ -45,7 +46,8 @@ func (s *streams) answer(replies string) (got string) {
 		if late > 0 {
 			got += "LATE"
 		}
-		if got += string(pass); !goOn {
+		got += string(pass)
+		if !goOn {
 			return got + "END"
 		}
 	}
@@ -157,7 +159,8 @@ func TestLaterRequestsWaitBehindADelayedOne(t *testing.T) {
 
 func TestARefusedCommandCountsUnderItsOwnName(t *testing.T) {
 	s := newStreams(Redis, strikeOn("SET", 1, cluster.DelayReply))
-	s.requests.dir.Refusal = &Refusal{Reply: "BUSY", Applies: func(name string, _ []string) bool { return name != "GET" }}
+	allButGet := func(name string, _ []string) bool { return name != "GET" }
+	s.requests.dir.Refusal = &Refusal{Reply: "BUSY", Applies: allButGet}
 	if got, want := s.send(commands("GET", "SET a 1", "EXEC")), commands("GET", "ECHO", "EXEC"); got != want {
 		t.Errorf("the server gets %q, want %q", got, want)
 	}

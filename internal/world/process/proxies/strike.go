@@ -31,7 +31,8 @@ func (d *Direction) strikeFor(names []string) (hit cluster.Strike) {
 			if s.Command != "" && s.Command != name {
 				continue
 			}
-			if s.Nth--; s.Nth == 0 && hit.Deed == "" {
+			s.Nth--
+			if s.Nth == 0 && hit.Deed == "" {
 				hit = *s
 			}
 		}
