@@ -2,7 +2,6 @@ package process
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,16 +30,10 @@ func (f *ForeignWrite) Error() string {
 
 // buildGuards starts a relay in front of each existing server, which ends the run at the first [ForeignWrite].
 func (w *World) buildGuards() error {
-	allow := func(args []string) bool {
-		write := foreignWrite(args, w.cfg.KeyMark)
-		if write != nil {
-			w.lost(&cluster.Lost{What: "a request was refused", Err: write})
-		}
-		return write == nil
-	}
+	refuse := func(write *ForeignWrite) { w.lost(&cluster.Lost{What: "a request was refused", Err: write}) }
 	for i, server := range w.cfg.Existing {
 		port := endpointOf(w.nodeNames[i], redisPort)
-		guard := proxies.Guard{Addr: server.Addr, TLS: server.Options(server.Addr).TLSConfig, Allow: allow}
+		guard := guardKeys(server, w.cfg.KeyMark, refuse)
 		relay, err := guard.Start("guard of "+port, w.host, w.lost)
 		if err != nil {
 			return err
@@ -48,6 +41,27 @@ func (w *World) buildGuards() error {
 		w.portRelays[port] = relay
 	}
 	return nil
+}
+
+// guardKeys returns a guard that lets clients change only the keys that contain the mark.
+func guardKeys(server Existing, mark string, refuse func(*ForeignWrite)) *proxies.Guard {
+	scripts := newScriptGuard(mark)
+	isAllowed := func(write *ForeignWrite) bool {
+		if write != nil {
+			refuse(write)
+		}
+		return write == nil
+	}
+	return &proxies.Guard{
+		Addr: server.Addr, TLS: server.Options(server.Addr).TLSConfig,
+		Allow: func(args []string) []string {
+			if !isAllowed(foreignWrite(args, mark)) {
+				return nil
+			}
+			return scripts.rewrite(args)
+		},
+		AllowError: func(line []byte) bool { return isAllowed(refusedInScript(line)) },
+	}
 }
 
 // harmless are the commands and subcommands that change no data. All others count as writes, also the unknown ones.
@@ -61,13 +75,10 @@ var harmless = strings.Fields(`
 	HGET HMGET HGETALL HEXISTS HLEN HKEYS HVALS LLEN LINDEX LRANGE SCARD SISMEMBER SMEMBERS
 	ZCARD ZCOUNT ZRANK ZSCORE ZRANGE ZRANGEBYSCORE XLEN XRANGE XREVRANGE XREAD`)
 
-// literalCall matches a call in a script whose first two arguments are whole string literals.
-var literalCall = regexp.MustCompile(`\.p?call\s*\(\s*['"](\w+)['"]\s*(?:,\s*['"]([^'"]*)['"]\s*)?[,)]`)
-
 // foreignWrite returns nil if a request changes only keys that contain the mark.
 func foreignWrite(args []string, mark string) *ForeignWrite {
 	name, rest := strings.ToUpper(args[0]), args[1:]
-	if write := foreignLiteral(name, rest); write != nil {
+	if write := unguardedScript(name, rest); write != nil {
 		return write
 	}
 	if isHarmless(name, rest) {
@@ -91,58 +102,55 @@ func isHarmless(name string, rest []string) bool {
 	return hasHarmlessSubcommand || slices.Contains(harmless, name)
 }
 
-// foreignLiteral returns a write to a key that is spelled out in the request's script, or nil.
-func foreignLiteral(name string, rest []string) *ForeignWrite {
-	if name != "EVAL" && name != "SCRIPT" {
-		return nil
-	}
-	for _, call := range literalCall.FindAllStringSubmatch(strings.Join(rest, " "), -1) {
-		command, key := strings.ToUpper(call[1]), call[2]
-		if key != "" && command != "PUBLISH" && !isHarmless(command, []string{key}) {
-			return &ForeignWrite{"a script with " + command, key}
-		}
-	}
-	return nil
+// keySpan locates the keys among the arguments that follow a command's name.
+type keySpan struct {
+	// first and last are indexes. A negative last counts from the end, where -1 is the last argument.
+	first, last, step int
+	// isCounted is true if the argument before the first key is the number of keys, which replaces last.
+	isCounted bool
 }
 
-// keyArguments returns the arguments that name keys. For a message, or a script that declares no key, that is none.
-func keyArguments(name string, rest []string) (keys []string) {
-	span := func(from, count int) []string {
-		from = min(from, len(rest))
-		return rest[from : from+min(max(count, 0), len(rest)-from)]
-	}
-	numberAt := func(i int) int {
-		n, _ := strconv.Atoi(strings.Join(span(i, 1), "")) // the server rejects anything else
-		return n
-	}
-	firstOfPairs := func(pairs []string) []string {
-		for pair := range slices.Chunk(pairs, 2) {
-			keys = append(keys, pair[0])
+// keySpans has the commands whose keys are not just their first argument.
+var keySpans = func() map[string]keySpan {
+	spans := map[string]keySpan{}
+	for names, span := range map[string]keySpan{
+		"EVAL EVALSHA BLMPOP BZMPOP":    {first: 2, step: 1, isCounted: true},
+		"LMPOP ZMPOP":                   {first: 1, step: 1, isCounted: true},
+		"MSETEX":                        {first: 1, step: 2, isCounted: true},
+		"DEL UNLINK":                    {last: -1, step: 1},
+		"MSET MSETNX":                   {last: -1, step: 2},
+		"BLPOP BRPOP BZPOPMIN BZPOPMAX": {last: -2, step: 1},
+		"XGROUP BITOP":                  {first: 1, last: 1, step: 1},
+
+		"RENAME RENAMENX COPY SMOVE LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH": {last: 1, step: 1},
+	} {
+		for name := range strings.FieldsSeq(names) {
+			spans[name] = span
 		}
-		return keys
 	}
-	switch name {
-	case "PUBLISH", "SPUBLISH":
+	return spans
+}()
+
+// keyArguments returns the arguments that name keys. For a message, or a script that declares no key, that is none.
+// ownscripts.lua does the same for the commands of a script.
+func keyArguments(name string, rest []string) (keys []string) {
+	span, isListed := keySpans[name]
+	switch {
+	case name == "PUBLISH", name == "SPUBLISH":
 		return nil
-	case "EVAL", "EVALSHA", "FCALL", "BLMPOP", "BZMPOP":
-		return span(2, numberAt(1))
-	case "LMPOP", "ZMPOP":
-		return span(1, numberAt(0))
-	case "DEL", "UNLINK":
-		return rest
-	case "MSET", "MSETNX":
-		return firstOfPairs(rest)
-	case "MSETEX":
-		return firstOfPairs(span(1, 2*numberAt(0)))
-	case "BLPOP", "BRPOP", "BZPOPMIN", "BZPOPMAX":
-		return span(0, len(rest)-1)
-	case "RENAME", "RENAMENX", "COPY", "SMOVE", "LMOVE", "BLMOVE", "RPOPLPUSH", "BRPOPLPUSH":
-		return span(0, 2)
-	case "XGROUP", "BITOP":
-		return span(1, 1)
-	case "XREADGROUP":
+	case name == "XREADGROUP":
 		first := slices.IndexFunc(rest, func(word string) bool { return strings.EqualFold(word, "STREAMS") }) + 1
-		return span(first, (len(rest)-first)/2)
+		return rest[first:][:(len(rest)-first)/2]
+	case !isListed:
+		return rest[:min(len(rest), 1)]
+	case span.isCounted && span.first <= len(rest):
+		count, _ := strconv.Atoi(rest[span.first-1]) // the server rejects anything else
+		span.last = span.first + min(max(count, 0), len(rest))*span.step - 1
+	case span.last < 0:
+		span.last += len(rest)
 	}
-	return span(0, 1)
+	for i := span.first; i <= span.last && i < len(rest); i += span.step {
+		keys = append(keys, rest[i])
+	}
+	return keys
 }

@@ -26,9 +26,10 @@ func TestForeignWrite(t *testing.T) {
 		"FLUSHALL":                 "FLUSHALL ",
 		"EVAL":                     "EVAL ",
 
-		"EVAL redis.call('get','config') 1 own:a":           "",
-		"EVAL redis.call('incr','fence:'..KEYS[1]) 1 own:a": "",
-		"SCRIPT LOAD redis.call('incr','fence')":            "a script with INCR fence",
+		"FCALL release 1 own:a":             "FCALL release",
+		"EVAL _G.redis.call('x') 1 own:a":   "a script that uses _G ",
+		"SCRIPT LOAD loadstring(ARGV[1])()": "a script that uses loadstring ",
+		"EVAL return(LOCK_G) 1 own:a _G":    "",
 	} {
 		got := ""
 		if write := foreignWrite(strings.Fields(request), "own:"); write != nil {
@@ -37,5 +38,12 @@ func TestForeignWrite(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: got %q, want %q", request, got, want)
 		}
+	}
+}
+
+func TestTheFlagsOfAScriptStayInItsFirstLine(t *testing.T) {
+	g := newScriptGuard("own:")
+	if got := g.withPreamble("#!lua\nreturn 1"); got != "#!lua\n"+g.preamble+"return 1" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
@@ -17,8 +18,12 @@ type Guard struct {
 	Addr string
 	// TLS is nil unless the server uses TLS. The clients never do, so that their requests can be read.
 	TLS *tls.Config
-	// Allow is asked before any byte of a request is sent. If it returns false, the connection ends.
-	Allow func(args []string) bool
+	// Allow is asked before any byte of a request is sent, and returns the request to send in its place. If that is
+	// nil, the connection ends.
+	Allow func(args []string) []string
+	// AllowError is asked before a line that may be an error reply is passed on. If it returns false, the connection
+	// ends.
+	AllowError func(line []byte) bool
 }
 
 // Start listens on a free port of a host.
@@ -32,7 +37,7 @@ func (g *Guard) wrap(client, server net.Conn) (_, _ net.Conn) {
 	if g.TLS != nil {
 		server = tls.Client(server, g.TLS)
 	}
-	return &guardedConn{Conn: client, allow: g.Allow}, server
+	return &guardedConn{Conn: client, allow: g.Allow}, &watchedConn{Conn: server, allow: g.AllowError}
 }
 
 var errNotAllowed = errors.New("the request is not allowed")
@@ -40,7 +45,7 @@ var errNotAllowed = errors.New("the request is not allowed")
 // guardedConn reads only whole requests that are allowed.
 type guardedConn struct {
 	net.Conn
-	allow func(args []string) bool
+	allow func(args []string) []string
 	// allowed has yet to be read, and unchecked follows it.
 	allowed   bytes.Buffer
 	unchecked []byte
@@ -50,10 +55,10 @@ func (c *guardedConn) Read(b []byte) (int, error) {
 	for {
 		args, size := nextRequest(c.unchecked)
 		switch {
-		case size > 0 && len(args) > 0 && !c.allow(args):
-			return 0, errNotAllowed
 		case size > 0:
-			c.allowed.Write(c.unchecked[:size])
+			if !c.admit(args, c.unchecked[:size]) {
+				return 0, errNotAllowed
+			}
 			c.unchecked = c.unchecked[size:]
 		case c.allowed.Len() > 0:
 			return c.allowed.Read(b)
@@ -65,6 +70,53 @@ func (c *guardedConn) Read(b []byte) (int, error) {
 			c.unchecked = append(c.unchecked, b[:n]...)
 		}
 	}
+}
+
+// admit queues a request or its replacement, and reports whether it is allowed.
+func (c *guardedConn) admit(args []string, encoded []byte) bool {
+	sent := args
+	if len(args) > 0 {
+		if sent = c.allow(args); sent == nil {
+			return false
+		}
+	}
+	if slices.Equal(sent, args) {
+		c.allowed.Write(encoded)
+		return true
+	}
+	fmt.Fprintf(&c.allowed, "*%d\r\n", len(sent))
+	for _, word := range sent {
+		fmt.Fprintf(&c.allowed, "$%d\r\n%s\r\n", len(word), word)
+	}
+	return true
+}
+
+// watchedConn reads only whole lines of replies that are allowed. Every reply ends with a whole line.
+type watchedConn struct {
+	net.Conn
+	allow func(line []byte) bool
+	// allowed has yet to be read, and unchecked follows it.
+	allowed   bytes.Buffer
+	unchecked []byte
+}
+
+func (c *watchedConn) Read(b []byte) (int, error) {
+	for c.allowed.Len() == 0 {
+		n, err := c.Conn.Read(b)
+		if n == 0 {
+			return 0, err
+		}
+		c.unchecked = append(c.unchecked, b[:n]...)
+		whole := bytes.LastIndexByte(c.unchecked, '\n') + 1
+		for line := range bytes.Lines(c.unchecked[:whole]) {
+			if line[0] == '-' && !c.allow(line) {
+				return 0, errNotAllowed
+			}
+		}
+		c.allowed.Write(c.unchecked[:whole])
+		c.unchecked = c.unchecked[whole:]
+	}
+	return c.allowed.Read(b)
 }
 
 // nextRequest returns the first request of a stream. Its size is 0 if it is incomplete.

@@ -21,7 +21,12 @@ func TestGuardSendsNoByteOfARefusedRequest(t *testing.T) {
 	}
 	defer server.Close()
 	trust := &tls.Config{RootCAs: certified.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, ServerName: "127.0.0.1"}
-	guard := Guard{Addr: server.Addr().String(), TLS: trust, Allow: func(args []string) bool { return args[1] == "own" }}
+	guard := Guard{Addr: server.Addr().String(), TLS: trust, Allow: func(args []string) []string {
+		if args[1] != "own" {
+			return nil
+		}
+		return args
+	}}
 	relay, err := guard.Start("guard", "127.0.0.1", nil)
 	if err != nil {
 		t.Fatal(err)
