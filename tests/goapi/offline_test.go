@@ -5,6 +5,7 @@ package goapi
 import (
 	"context"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"strings"
@@ -55,6 +56,35 @@ func TestOwnConnection(t *testing.T) {
 			holdfast.Check(t, a)
 		})
 	}
+	for name, a := range appsWithOwnConnections(address) {
+		t.Run(name, func(t *testing.T) { holdfast.Check(t, a) })
+	}
+}
+
+func appsWithOwnConnections(address string) map[string]holdfast.App {
+	dial := func(ctx context.Context) { _, _ = new(net.Dialer).DialContext(ctx, "tcp", address) }
+	named := counter(false)
+	work := named.Worker
+	named.Real = []string{"http://" + address}
+	named.Worker = func(ctx context.Context, env holdfast.AppEnv) error { dial(ctx); return work(ctx, env) }
+	request := func(_ context.Context, env holdfast.AppEnv) error {
+		response, err := env.HTTP.Get("http://shop/")
+		if err != nil {
+			return err
+		}
+		return response.Body.Close()
+	}
+	handler := func(_ context.Context, env holdfast.AppEnv) (http.Handler, error) {
+		return http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			dial(r.Context())
+			_ = work(r.Context(), env)
+		}), nil
+	}
+	return map[string]holdfast.App{
+		"named":      named,
+		"handler":    {Handler: handler, Requests: []func(context.Context, holdfast.AppEnv) error{request}},
+		"serverless": {Worker: func(context.Context, holdfast.AppEnv) error { return nil }},
+	}
 }
 
 func TestOwnConnectionsAreRefused(t *testing.T) {
@@ -70,6 +100,10 @@ func TestOwnConnectionsAreRefused(t *testing.T) {
 		{"nodeless", "1", "UNKNOWN", "no command reached a simulated node"},
 		{"redis", "", "UNKNOWN", address},
 		{"context", "1", "UNKNOWN", address},
+		{"named", "", "UNKNOWN", address + " by itself"},
+		{"handler", "1", "UNKNOWN", address + " by itself"},
+		{"serverless", "1", "UNKNOWN", "no worker has reached"},
+		{"serverless", "", "UNKNOWN", "no worker took a lock"},
 	} {
 		cmd := exec.Command(os.Args[0], "-test.run=^TestOwnConnection$/^"+c.name+"$", "-test.timeout=1m")
 		cmd.Env = append(os.Environ(), otherServerVariable+"="+address, "HOLDFAST_IN_PROCESS="+c.inProcess)

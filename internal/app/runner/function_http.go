@@ -12,7 +12,7 @@ import (
 
 // Serve returns the worker of a service whose replicas each serve the handler that build returns.
 // SIGTERM cancels the context of build, but not the contexts of requests, which a graceful
-// shutdown awaits.
+// shutdown awaits. Those have its values, with which the caller may stop dials.
 func Serve(build func(context.Context, Env) (http.Handler, error)) Func {
 	return func(ctx context.Context, env Env) error {
 		handler, err := build(ctx, env)
@@ -23,7 +23,10 @@ func Serve(build func(context.Context, Env) (http.Handler, error)) Func {
 			return errors.New("the handler is nil")
 		}
 		g := env.instance
-		server := &http.Server{Handler: g.recovering(handler), ErrorLog: log.New(io.Discard, "", 0)}
+		server := &http.Server{
+			Handler: g.recovering(handler), ErrorLog: log.New(io.Discard, "", 0),
+			BaseContext: func(net.Listener) context.Context { return context.WithoutCancel(ctx) },
+		}
 		defer server.Close()
 		g.client.Listening(DefaultPort)
 		return server.Serve(listener{g})

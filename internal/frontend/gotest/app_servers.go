@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"sync/atomic"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
 )
@@ -22,7 +24,10 @@ type appServers struct {
 	named   map[string]string
 	monitor backend.SQLMonitor
 	network *backend.Network // of the latest run
-	dialed  atomic.Bool      // by a worker
+	// dialed is true once a worker has used [runner.Env.Dial], and dialedRedis once it has used a client of Redis.
+	dialed, dialedRedis atomic.Bool
+	// started counts the workers of the latest run.
+	started atomic.Int32
 	// refused is the address of the first dial that was stopped, or nil.
 	refused atomic.Pointer[string]
 }
@@ -58,16 +63,53 @@ func (s *appServers) add(ctx context.Context, url string) error {
 	return err
 }
 
-// watch returns a worker that notes its use of [runner.Env.Dial].
+// watch returns a worker that notes its connections through [runner.Env].
 func (s *appServers) watch(worker runner.Func) runner.Func {
 	return func(ctx context.Context, env runner.Env) error {
-		dial := env.Dial
-		env.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-			s.dialed.Store(true)
-			return dial(ctx, network, address)
+		watcher, options := dialWatcher{&s.dialedRedis}, env.Options
+		env.Dial = dialWatcher{&s.dialed}.DialHook(env.Dial)
+		env.Redis.AddHook(watcher)
+		env.Options = func() *redis.Options {
+			o := options()
+			o.Dialer = watcher.DialHook(o.Dialer)
+			return o
 		}
 		return worker(ctx, env)
 	}
+}
+
+// dialWatcher is a [redis.Hook] that notes a dial.
+type dialWatcher struct{ dialed *atomic.Bool }
+
+func (w dialWatcher) DialHook(dial redis.DialHook) redis.DialHook {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		w.dialed.Store(true)
+		return dial(ctx, network, address)
+	}
+}
+
+func (dialWatcher) ProcessHook(next redis.ProcessHook) redis.ProcessHook { return next }
+
+func (dialWatcher) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+// count returns a worker or a request that counts its starts.
+func (s *appServers) count(f runner.Func) runner.Func {
+	return func(ctx context.Context, env runner.Env) error {
+		s.started.Add(1)
+		return f(ctx, env)
+	}
+}
+
+// checkReached returns an error if no filter has ruled out real connections, and the workers have reached no server
+// through holdfast. It waits for a run of several workers, because the number of a worker may decide what it does.
+func (s *appServers) checkReached(isFiltered bool) error {
+	if isFiltered || s.started.Load() < 2 || s.dialed.Load() || s.dialedRedis.Load() {
+		return nil
+	}
+	return errors.New("UNKNOWN: no worker has reached the simulated Redis or a server of App.Real. The search has " +
+		"stopped, because a client of their own may write to a real server. " + connectionAdvice)
 }
 
 // checkDialed returns an error if the workers may have bypassed the simulation.
@@ -82,6 +124,7 @@ func (s *appServers) checkDialed() error {
 // keeps its goroutines, and its connections would keep their locks.
 func (s *appServers) connect(ctx context.Context) appNetwork {
 	s.disconnect()
+	s.started.Store(0)
 	s.network = backend.NewNetwork(ctx, s.servers, s.monitor.Waits)
 	return appNetwork{s.network, s.named}
 }
