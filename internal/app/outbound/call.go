@@ -147,6 +147,8 @@ type Result struct {
 	IsHTTP bool
 	// IsDefault is true if no stub has matched the request.
 	IsDefault bool
+	// MissesEffect is true if the call has no effect only because no stub has matched it.
+	MissesEffect bool
 	// Untested has what the answer has assumed about the service, as phrases for NOT TESTED.
 	Untested []string
 }

@@ -178,7 +178,7 @@ func (c *Conn) Request(b []byte) (r wire.Request) {
 
 // effectOf returns what a call is expected to do.
 func (p *Provider) effectOf(call *Call) (wire.Effect, trace.Verb) {
-	switch s, _ := p.findStub(call); {
+	switch s := p.findStub(call); {
 	case s.IsRead:
 		return wire.Reads, 0
 	case call.isSafe(), !s.Succeeds():

@@ -85,10 +85,11 @@ func post(path, body string, headers ...string) string {
 const (
 	testStubs = `
 mappings:
-  - request: {method: POST, host: pay.test, urlPath: /charges, bodyPatterns: [{contains: stolen}]}
-    response: {status: 402}
+  - request: {urlPathPattern: /a?}
   - request: {method: POST, urlPath: /charges}
     response: {jsonBody: {id: "ch_{{call}}"}}
+  - request: {method: POST, host: pay.test, urlPath: /charges, bodyPatterns: [{contains: stolen}]}
+    response: {status: 402}
   - request: {urlPathPattern: /token/.*}
     response: {body: granted, headers: {Set-Cookie: [a, b], Age: 7}}
     insertionIndex: 3
@@ -99,12 +100,19 @@ mappings:
 	web, mailServer = "pay.test:443", "smtp.test:587"
 )
 
+func TestEveryCallSucceedsWithoutStubs(t *testing.T) {
+	tr := converse(t, none, web, post("/hooks?to=7", "paid"), 1)
+	if strings.Join(tr.effects, "; ") != "POST pay.test/hooks to=7 paid" || !strings.HasSuffix(tr.replies, "\r\n{}") {
+		t.Errorf("got %+v", tr)
+	}
+}
+
 func TestCalls(t *testing.T) {
 	stubs := readStubs(t, testStubs)
 	const charged = "POST pay.test/charges 7"
 	const chunked = "POST /a HTTP/1.1\r\nHost: pay.test\r\nTransfer-Encoding: chunked\r\n\r\n"
 	for name, c := range map[string]struct{ address, sent, effects, replies string }{
-		"no stub":      {web, post("/hooks?to=7", "paid"), "POST pay.test/hooks to=7 paid", "\r\n\r\n{}"},
+		"no stub":      {web, post("/hooks?to=7", "paid"), "", "404 Not Found"},
 		"chunks":       {web, chunked + "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n", "POST pay.test/a abc", "200 OK"},
 		"a GET":        {web, "GET / HTTP/1.1\r\nHost: pay.test\r\n\r\n", "", "200 OK"},
 		"a read":       {web, post("/token/7", ""), "", "Age: 7\r\nSet-Cookie: a\r\nSet-Cookie: b\r\n\r\ngranted"},

@@ -84,7 +84,7 @@ func (a *answer) leaveUntested(format string, args ...any) {
 // execute passes the answer to a call to deliver, at once unless a mock makes it. It returns an error if the call
 // cannot be answered. The caller holds the mutex.
 func (p *Provider) execute(call *Call, deliver func(answer)) error {
-	s, wireMocks := p.findStub(call)
+	s := p.findStub(call)
 	if s.Unsupported != nil {
 		return fmt.Errorf("%s: %w; see docs/reference/stubs.md", s.Name, s.Unsupported)
 	}
@@ -98,11 +98,8 @@ func (p *Provider) execute(call *Call, deliver func(answer)) error {
 		return nil
 	}
 	a := answer{delay: s.Delay}
-	a.IsDefault = s == defaultStub && !call.isMail()
-	if s != wireMocks {
-		a.leaveUntested("the answer of %s, which WireMock would choose: %s comes first, and has answered. "+
-			"Give one of them a priority", wireMocks.Name, s.Name)
-	}
+	a.IsDefault = (s == defaultStub || s == notFound) && !call.isMail()
+	a.MissesEffect = s == notFound && !call.isSafe()
 	if s.KeepsTags {
 		a.leaveUntested("the tags in the answer of %s, which were sent as they are. "+
 			`To have them filled in, add "transformers": ["response-template"] to that response`, s.Name)

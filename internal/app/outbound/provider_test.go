@@ -10,6 +10,7 @@ import (
 
 const providerStubs = `
 mappings:
+  - {priority: 9}
   - {request: {bodyPatterns: [stolen]}, response: {status: 402}}
   - {request: {bodyPatterns: [invalid]}, response: {status: 400}}
   - {request: {url: /slow}, response: {fixedDelayMilliseconds: 2000}}
@@ -106,7 +107,7 @@ func TestSecondCall(t *testing.T) {
 		"another endpoint":  {post("/orders/pay", order), post("/orders/refund", order), "200", 2, ""},
 		"an undeclared key": {undeclared, undeclared, "200", 2, "metadata.idempotencyKey"},
 		"an ignored key":    {keyed("/deaf", ""), keyed("/deaf", ""), "200", 2, ""},
-		"two stubs":         {post("/a", ""), post("/orders/7", ""), "200", 2, "mapping 6 of stubs, which WireMock"},
+		"two stubs":         {post("/a", ""), post("/orders/7", ""), "404", 1, ""},
 	} {
 		withClient(t, func(t *testing.T, caller *client) {
 			caller.start(c.first)()
@@ -136,7 +137,7 @@ func TestKeyIsInUseUntilItsReply(t *testing.T) {
 func TestUnsupportedStubDoesNotAnswer(t *testing.T) {
 	withClient(t, func(t *testing.T, c *client) {
 		status := c.start(post("/reset", ""))()
-		if status != "EOF" || !strings.Contains(fmt.Sprint(c.err), "mapping 7 of stubs: fault") || len(c.effects) > 0 {
+		if status != "EOF" || !strings.Contains(fmt.Sprint(c.err), "mapping 8 of stubs: fault") || len(c.effects) > 0 {
 			t.Errorf("got %s with %+v", status, c.transcript)
 		}
 	})

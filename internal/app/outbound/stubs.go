@@ -1,6 +1,7 @@
 package outbound
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -9,18 +10,20 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/wiremock"
 )
 
-// defaultStub answers mails, and the requests that no stub matches.
+// defaultStub answers mails, and all requests if the user has given no stubs.
 var defaultStub = &wiremock.Stub{Response: wiremock.JSONResponse(http.StatusOK, "{}")}
 
-// findStub returns the stub that answers a call, and the stub that WireMock would choose. The caller holds the mutex.
-func (p *Provider) findStub(call *Call) (chosen, wireMocks *wiremock.Stub) {
-	if !call.isMail() {
-		chosen, wireMocks = p.stubs.Find(call.request, p.scenarios)
+// notFound answers the requests that none of the user's stubs matches, as WireMock does.
+var notFound = &wiremock.Stub{Response: wiremock.Response{
+	Status: http.StatusNotFound, Header: http.Header{"Content-Type": {"text/plain"}}, Body: "Request was not matched",
+}}
+
+// findStub returns the stub that answers a call. The caller holds the mutex.
+func (p *Provider) findStub(call *Call) *wiremock.Stub {
+	if call.isMail() || !p.stubs.IsGiven {
+		return defaultStub
 	}
-	if chosen == nil {
-		return defaultStub, defaultStub
-	}
-	return chosen, wireMocks
+	return cmp.Or(p.stubs.Find(call.request, p.scenarios), notFound)
 }
 
 // ExampleStub returns the text of a file with a stub for a request, given its [Call.Summary].

@@ -126,7 +126,7 @@ func answerOf(t *testing.T, stubs Stubs, sent corpusRequest) (answer string, ref
 		t.Fatal(err)
 	}
 	request := &Request{Request: head, Text: sent.body}
-	s, _ := stubs.Find(request, nil)
+	s := stubs.Find(request, nil)
 	if s == nil {
 		return "-", nil
 	}

@@ -142,27 +142,22 @@ func (states Scenarios) Advance(s *Stub) {
 type Stubs struct {
 	// all is sorted by priority, and otherwise in the order of reading.
 	all []*Stub
-	// prefersLast is true if the last of several matching stubs answers, as in WireMock.
-	prefersLast bool
+	// IsGiven is false for the zero value, but true for a file without stubs.
+	IsGiven bool
 	// Digest changes with the content of any file that the stubs have been read from.
 	Digest [sha256.Size]byte
 }
 
-// Find returns the stub that answers a request, and the stub that WireMock would choose. Both are nil if none matches.
-func (s Stubs) Find(r *Request, states Scenarios) (chosen, wireMocks *Stub) {
-	var first, last *Stub
+// Find returns the stub that answers a request, or nil. As in WireMock, that is the last of those with the lowest
+// priority.
+func (s Stubs) Find(r *Request, states Scenarios) (found *Stub) {
 	for _, candidate := range s.all {
-		if first != nil && candidate.priority > first.priority {
+		if found != nil && candidate.priority > found.priority {
 			break
 		}
-		if matched := candidate.match(r, states); matched != nil {
-			first, last = cmp.Or(first, matched), matched
-		}
+		found = cmp.Or(candidate.match(r, states), found)
 	}
-	if s.prefersLast {
-		return last, last
-	}
-	return first, last
+	return found
 }
 
 // Mocks returns the addresses of the servers to which stubs forward their requests.

@@ -198,19 +198,17 @@ func TestRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for path, want := range map[string]string{
-		".": "last", "mappings": "last", "mappings/pay": "last", "mappings/pay/a.json": "first",
-	} {
+	for _, path := range []string{".", "mappings", "mappings/pay", "mappings/pay/a.json"} {
 		stubs, err := Read(filepath.Join(root, path))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if chosen, wireMocks := stubs.Find(newRequest("/"), nil); chosen.Body != want || wireMocks.Body != "last" {
-			t.Errorf("%s: got %q, and %q for WireMock", path, chosen.Body, wireMocks.Body)
+		if chosen := stubs.Find(newRequest("/"), nil); chosen.Body != "last" {
+			t.Errorf("%s: got %q", path, chosen.Body)
 		}
 	}
 	stubs, _ := Read(root)
-	if s, _ := stubs.Find(newRequest("/z"), nil); s.Unsupported == nil || s.Body != "" {
+	if s := stubs.Find(newRequest("/z"), nil); s.Unsupported == nil || s.Body != "" {
 		t.Errorf("a file outside %s was read: %q", bodiesDir, s.Body)
 	}
 	if _, err := Read(filepath.Join(root, "empty")); err == nil {
