@@ -1,11 +1,16 @@
-//go:build integration
+//go:build linux && integration
 
 package cli
 
 import (
+	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 )
@@ -35,5 +40,43 @@ os._exit(0) # like a killed worker, it cleans nothing up
 	inMemory, _ := filepath.Glob("/dev/shm/" + prefix + "*")
 	if len(inTemp) > 0 || len(inMemory) != 1 || inMemory[0] != others {
 		t.Errorf("%q and %q are left, want only %s", inTemp, inMemory, others)
+	}
+}
+
+func TestAKilledSearchLeavesNoFiles(t *testing.T) {
+	t.Parallel()
+	env, dir, temp := needApplications(t), t.TempDir(), t.TempDir()
+	prefix := "/dev/shm/" + filepath.Base(filepath.Dir(dir))
+	left := func() []string {
+		inTemp, _ := filepath.Glob(temp + "/*") // the patterns are valid
+		inMemory, _ := filepath.Glob(prefix + "*")
+		return append(inTemp, inMemory...)
+	}
+	t.Cleanup(func() {
+		for _, path := range left() {
+			_ = os.RemoveAll(path)
+		}
+	})
+	put(t, filepath.Join(dir, "job.py"), `
+import os, sys, tempfile
+tempfile.mkstemp(dir=tempfile.mkdtemp(dir=tempfile.mkdtemp(prefix=sys.argv[1])))
+os.open(sys.argv[1] + '-replaced', os.O_CREAT | os.O_EXCL)
+open('ready', 'w')
+while True: pass
+`)
+	addEnv := func(cmd *exec.Cmd) { cmd.Env = slices.Concat(cmd.Env, env, []string{"TMPDIR=" + temp}) }
+	v := startWith(t, dir, addEnv, "test", "--out", "", "--", "python3", "-S", "job.py", prefix)
+	v.timeout = time.Minute
+	v.await("the worker", func() bool { _, err := os.Stat(filepath.Join(dir, "ready")); return err == nil })
+	put(t, prefix+"-new", "another program's")
+	if err := errors.Join(os.Rename(prefix+"-new", prefix+"-replaced"), v.cmd.Process.Kill()); err != nil {
+		t.Fatal(err)
+	}
+	_ = v.cmd.Wait() // it was killed
+	v.await("the removal of the scratch directory", func() bool {
+		return !slices.ContainsFunc(left(), func(path string) bool { return strings.HasPrefix(path, temp) })
+	})
+	if got := left(); !slices.Equal(got, []string{prefix + "-replaced"}) {
+		t.Errorf("%q are left, want only the file that was replaced", got)
 	}
 }

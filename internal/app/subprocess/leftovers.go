@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/system/child"
 )
 
 // leftovers has the directories, both in the scratch directory of a test, that take in what killed programs leave.
@@ -14,14 +16,12 @@ type leftovers struct {
 	// temp is the temporary directory of all programs that have none of their own. They share it, as the processes of
 	// one machine do, so a lock file in it still excludes.
 	temp tempDir
-	// links has a symbolic link to each file that a program has created in /dev/shm, named after its inode.
+	// links has a symbolic link to each file that a program has created in /dev/shm; see [child.LinksDir].
 	links string
 }
 
-const linksDir = "shm"
-
 func newLeftovers(scratch string) (leftovers, error) {
-	l := leftovers{tempDir(paddedDir(scratch, "tmp")), filepath.Join(scratch, linksDir)}
+	l := leftovers{tempDir(paddedDir(scratch, "tmp")), filepath.Join(scratch, child.LinksDir)}
 	return l, errors.Join(ensureDir(string(l.temp)), ensureDir(l.links))
 }
 
@@ -44,7 +44,7 @@ func (l leftovers) created(path string) {
 // RemoveSharedMemory removes the files in /dev/shm that the programs of a test have created, and that have not been
 // replaced since. They stay until the test ends, because one of them may be a lock that outlives its holder.
 func (o Options) RemoveSharedMemory() {
-	dir := filepath.Join(o.Scratch, linksDir)
+	dir := filepath.Join(o.Scratch, child.LinksDir)
 	links, _ := os.ReadDir(dir) // no program may have started
 	var directories []string
 	for _, link := range links {

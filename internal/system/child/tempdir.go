@@ -5,6 +5,10 @@ import (
 	"regexp"
 )
 
+// LinksDir is a subdirectory that a directory of [TempDir] may have. It has a symbolic link to each file elsewhere that
+// must not outlive this process either. A link is named after the inode of its file, so that a replacement is spared.
+const LinksDir = "shm"
+
 // tempPrefix starts the names of this process's temporary directories.
 var tempPrefix = "holdfast-" + rand.Text()[:8] + "-"
 

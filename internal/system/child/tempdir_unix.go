@@ -36,10 +36,19 @@ func TempDir(parent string) (string, error) {
 }
 
 // cleanerScript removes what begins with $0, once its input ends. The second attempt comes after the children have
-// died, which may still write during the first, or create a directory again after it.
+// died, which may still write during the first, or create a directory again after it. The files of [LinksDir] go
+// first, in several rounds, because a directory can be removed only after its files.
 const cleanerScript = `read -r _
 set -- "$0"*
 [ -e "$1" ] || exit 0
+again=yes
+while [ -n "$again" ]; do
+	again=
+	for link in "$0"*/` + LinksDir + `/*; do
+		[ -e "$link" ] && path=$(readlink -- "$link") && [ "$(stat -c %i -- "$path")" = "${link##*/}" ] || continue
+		if rm -f -- "$path" || rmdir -- "$path"; then again=yes; fi
+	done
+done
 rm -rf -- "$@"
 sleep 1
 chmod -R u+rwX -- "$@"
