@@ -72,6 +72,9 @@ func testDatabaseClock(t *testing.T) {
 	t.Run("real", func(t *testing.T) { testRealClock(t, l) })
 	t.Run("two clocks", func(t *testing.T) { testClocksMeet(t, l) })
 	t.Run("two clocks in MySQL", func(t *testing.T) { testClocksMeet(t, ledger(storetest.MariaDB(t))) })
+	t.Run("real time in a reply", func(t *testing.T) { testRealTimeInAReply(t, l) })
+	t.Run("real time in a reply of MySQL", func(t *testing.T) { testRealTimeInAReply(t, ledger(storetest.MariaDB(t))) })
+	t.Run("real time beside a virtual clock", func(t *testing.T) { testRealTimeBesideAVirtualClock(t, l) })
 	t.Run("shifted", func(t *testing.T) { testClockInAShiftedRun(t, l) })
 	t.Run("leases", func(t *testing.T) { testLeasesByTheDatabaseClock(t, l) })
 }
@@ -258,6 +261,50 @@ func testClocksMeet(t *testing.T, l ledger) {
 				t.Errorf("the clocks meet: %t, with %+v", got, result.RealClock)
 			}
 		})
+	}
+}
+
+// testRealTimeInAReply verifies that a run finds a lease with the real time, whoever has stored it.
+func testRealTimeInAReply(t *testing.T, l ledger) {
+	db, err := l.open(holdfast.AppEnv{Dial: new(net.Dialer).DialContext})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	execute(t, db, "CREATE TABLE tasks (id int, expires bigint, busy_till timestamp NULL, paid_at timestamp NULL)")
+	defer execute(t, db, "DROP TABLE tasks")
+	now := time.Now().UTC()
+	execute(t, db, fmt.Sprintf("INSERT INTO tasks VALUES (1, NULL, NULL, NULL), (2, %d, '%s', '%s')",
+		now.UnixMilli(), now.Add(10*time.Minute).Format(time.DateTime), now.Format(time.DateTime)))
+	parameter := map[bool]string{true: "?", false: "$1"}[strings.HasPrefix(string(l), "mysql")]
+	for column, want := range map[string]bool{"expires": true, "busy_till": true, "paid_at": false} {
+		for _, args := range [][]any{nil, {0}} { // a parameter selects the binary format
+			query := "SELECT id, " + column + " FROM tasks"
+			if args != nil {
+				query += " WHERE id > " + parameter
+			}
+			result := runWorkers(t, l, 1, "SELECT 1", func(_ context.Context, _ holdfast.AppEnv, db *sql.DB) error {
+				rows, err := db.Query(query, args...)
+				if err != nil {
+					return err
+				}
+				err = rows.Close()
+				_, failed := db.Exec("UPDATE tasks SET id = id")
+				return errors.Join(err, failed)
+			})
+			if got := facts.Examine(result, facts.NewProfile(nil, nil)).ClocksMeet() >= 0; got != want {
+				t.Errorf("%s: the clocks meet: %t", query, got)
+			}
+		}
+	}
+}
+
+func testRealTimeBesideAVirtualClock(t *testing.T, l ledger) {
+	execute(t, openDirectly(t, l), "CREATE TABLE tasks AS SELECT extract(epoch FROM now())::bigint AS expires")
+	subject := runner.App{Worker: l.actor(runSteps(comparison + "; SELECT * FROM tasks")), Servers: l.network(t)}
+	result := subject.Run(plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, settingOf(t))
+	if !result.VirtualDatabaseClock || !strings.Contains(result.Unknown, "the column EXPIRES") {
+		t.Errorf("the clock is virtual: %t, and the run is unknown because %q", result.VirtualDatabaseClock, result.Unknown)
 	}
 }
 

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,15 @@ func (r *run) noteClockComparison(database trace.Kind) {
 	}
 }
 
+// noteRealTime notes that a query has returned a lease with the real time, which the program will compare with its own.
+// The caller holds the mutex.
+func (r *run) noteRealTime(query *trace.Event, column string) {
+	query.Clock.Compares = true
+	if r.Controls(query.Kind) {
+		r.realLease = cmp.Or(r.realLease, column)
+	}
+}
+
 // reviewClock repeats a finished run if the database should have had another clock.
 func (r *run) reviewClock(servers Servers) {
 	r.mu.Lock()
@@ -31,6 +41,11 @@ func (r *run) reviewClock(servers Servers) {
 		r.restart.Store(true)
 	} else if obstacle != nil {
 		r.remarkRealClock(fmt.Errorf("%w. With --postgres in place of --real, it does", obstacle))
+	}
+	if r.VirtualDatabaseClock && !r.changedClock && r.realLease != "" { // the review sees only columns of dates
+		const stored = "the database has the real time in the column %s, and the program has virtual time, so that " +
+			"lease means nothing. Delete the old rows in the setup, or use --postgres in place of --real"
+		r.Unknown = cmp.Or(r.Unknown, r.app.redact(fmt.Sprintf(stored, r.realLease)))
 	}
 	clock, rewritten := servers.Schemas()
 	if clock != nil {

@@ -287,6 +287,9 @@ func (t *tap) recordAnswer(a answer, isLast bool) {
 		if a.Denied {
 			e.Outcome |= trace.Denied
 		}
+		if a.RealTime != "" {
+			r.noteRealTime(e, a.RealTime)
+		}
 		if a.Deadlock {
 			e.Outcome |= trace.Deadlock
 		}

@@ -21,6 +21,8 @@ type result struct {
 	tag  string
 	row  []string // the first
 	rows int
+	// realTime is as in [Reply].
+	realTime string
 
 	// completed counts the statements that have ended. written and mayHaveWritten follow from their tags.
 	completed      int
@@ -52,7 +54,7 @@ func (r *result) appendReply(replies []Reply) []Reply {
 		return replies
 	}
 	reply := r.summary()
-	reply.InTransaction, reply.Changes = r.session.inTransaction, r.changes()
+	reply.InTransaction, reply.Changes, reply.RealTime = r.session.inTransaction, r.changes(), r.realTime
 	return append(replies, reply)
 }
 

@@ -89,6 +89,8 @@ type Reply struct {
 	Deadlock bool
 	// InTransaction is true if a transaction is open afterwards.
 	InTransaction bool
+	// RealTime is the name of a column in upper case that has the real time and seems to belong to a lease, or "".
+	RealTime string
 	Changes
 }
 
