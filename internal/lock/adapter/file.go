@@ -79,6 +79,8 @@ type File struct {
 	isHosted bool
 	// isLauncher is [virtual.Program.IsLauncher]; see [File.Original].
 	isLauncher bool
+	// inContainers is true if all its adapters get the same process ID; see [File.tokenIsProcessID].
+	inContainers bool
 	// secrets redacts everything that the adapter writes, where it enters this package.
 	secrets secret.Redactor
 	// prepared are the adapter processes from which the next run's locks are copied.

@@ -20,6 +20,8 @@ const CopiesVariable = "HOLDFAST_COPIES"
 type originals struct {
 	of   string // cache key: everything that affects their state
 	each []*virtual.Original
+	// isExamined is true once inContainers is the result of [File.tokenIsProcessID].
+	isExamined, inContainers bool
 }
 
 // originalsCache holds the originals of the most recently used locks, newest last, until this process exits.
@@ -40,16 +42,28 @@ func (f *File) prepare(ctx context.Context, locks int) error {
 		o.each = append(o.each, nil)
 	}
 	for i := range locks {
-		if o.each[i] != nil && !o.each[i].Spent() {
-			continue
-		}
-		var err error
-		if o.each[i], err = f.Original(ctx, i); err != nil {
+		if err := f.renew(ctx, o, i); err != nil {
 			return &cluster.Lost{What: fmt.Sprintf("the adapter of %s failed", f.name), Err: err}
 		}
 	}
 	f.prepared = o.each[:locks]
 	return nil
+}
+
+// renew starts the nth original, unless it can serve another run.
+func (f *File) renew(ctx context.Context, o *originals, nth int) (err error) {
+	if o.each[nth] != nil && !o.each[nth].Spent() {
+		return nil
+	}
+	f.inContainers = o.inContainers
+	if o.each[nth], err = f.Original(ctx, nth); err != nil || o.isExamined {
+		return err
+	}
+	o.inContainers = f.tokenIsProcessID(ctx, o.each[nth])
+	if o.isExamined = ctx.Err() == nil; o.inContainers || !o.isExamined {
+		o.each[nth].Close()
+	}
+	return f.renew(ctx, o, nth)
 }
 
 // originals returns the lock's cache entry, evicting the oldest if necessary. The caller must hold

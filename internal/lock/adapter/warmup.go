@@ -85,12 +85,13 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 	defer time.Sleep(warmUpTTL) // let background goroutines exit
 	defer world.Close()
 	client := world.Clients()[0]
-	l := f.newLock(impl.Env{Client: client, Name: f.LockName(warmUpName), TTL: warmUpTTL}, &cluster.Host{
-		Step: func() {}, Slot: func() int64 { return 999 }, Busy: func() {}, Lost: func(error) {}, // the calls return any error
-	})
+	l := f.lockOutsideRun(client)
 	nodes := world.Endpoints(client)
 	program := l.inVirtualTime(nodes, warmUpNetwork, lastWarmUpNetwork, runNetwork)
 	program.Seed, program.Behind, program.Stopped = int64(nth+1), warmUpLead, ctx.Err
+	if f.inContainers {
+		program.Env = append(program.Env, containerEnvironment(nth)...)
+	}
 	p, err := program.Start()
 	if err != nil {
 		return nil, f.secrets.Error(err)

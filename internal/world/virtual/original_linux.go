@@ -164,6 +164,9 @@ func requestCopy(control int, message, rights []byte) (int, error) {
 	return int(pid), nil
 }
 
+// ProcessID returns the ID of an adapter's original, which its copies take for their own.
+func (o *Original) ProcessID() int { return o.child.pid }
+
 // Spent reports whether the original can serve no more runs, because it was resumed or has exited.
 func (o *Original) Spent() bool {
 	if !o.spent && o.child.pid != 0 {

@@ -54,6 +54,9 @@ type Original struct {
 // Unstarted returns an original that no run can use.
 func Unstarted() *Original { return &Original{} }
 
+// ProcessID returns 0.
+func (*Original) ProcessID() int { return 0 }
+
 // Spent reports true.
 func (*Original) Spent() bool { return true }
 

@@ -73,16 +73,28 @@ void thaw(struct thread *t) {
 }
 
 #ifndef SERVER // see server/fork.c
+// same_id is 0, or the number that all adapters of a lock take for their own, as in containers. It is the kernel's
+// limit, so that a call which bypasses this library reaches no other process.
+static int same_id;
+
+// This precedes the constructor that starts a Go program, which does not return.
+__attribute__((constructor(101))) static void keep_same_id(void) {
+	if (getenv("HOLDFAST_SAME_PID")) same_id = 1 << 22;
+}
+
 // A copy has the number of its original, as far as it can tell: libraries take another one
 // for a fork, and start anew.
-pid_t getpid(void) { return original && virtual() ? original : KERNEL(SYS_getpid); }
+pid_t getpid(void) {
+	int id = same_id ?: original;
+	return id && virtual() ? id : KERNEL(SYS_getpid);
+}
 
 int original_id(void) { return original; }
 void forget_original(void) { original = 0; }
 
 // The simulator delivers a signal to another process of an application when that has the turn.
 int kill(pid_t to, int signal) {
-	if (original && to == original) to = process;
+	if (to && (to == original || to == same_id)) to = process;
 	if (!signal) seek_process(to);
 	if (!controlled() || !signal || to == process) return told(KERNEL(SYS_kill, to, signal));
 	return ask_text(SIGNAL, (int64_t)to << 8 | signal, "") ? 0 : told(-ESRCH);
