@@ -304,7 +304,7 @@ func testRealTimeBesideAVirtualClock(t *testing.T, l ledger) {
 	subject := runner.App{Worker: l.actor(runSteps(comparison + "; SELECT * FROM tasks")), Servers: l.network(t)}
 	result := subject.Run(plan.Plan{Starts: []time.Duration{0}, Stop: time.Minute}, settingOf(t))
 	if !result.VirtualDatabaseClock || !strings.Contains(result.Unknown, "the column EXPIRES") {
-		t.Errorf("the clock is virtual: %t, and the run is unknown because %q", result.VirtualDatabaseClock, result.Unknown)
+		t.Errorf("the clock is virtual: %t, and the reason is %q", result.VirtualDatabaseClock, result.Unknown)
 	}
 }
 

@@ -39,7 +39,8 @@ func realNow() time.Time {
 
 // inspectRow looks for a lease with the real time in a row, whose values are texts or numbers.
 func (r *result) inspectRow(values func() []string) {
-	if r.query == nil || r.session == nil || r.session.reported != nil || r.realTime != "" || r.rows >= maxInspectedRows {
+	isUsersServer := r.session != nil && r.session.reported == nil
+	if !isUsersServer || r.realTime != "" || r.rows >= maxInspectedRows {
 		return
 	}
 	now := realNow()

@@ -26,7 +26,8 @@ func TestRealTimeInARow(t *testing.T) {
 			{"ORDERS", "PAID_AT", after(8 * time.Hour), false},
 			{"ORDERS", "UPDATED_AT", after(10 * time.Minute), false},
 		} {
-			r := &result{session: &session{}, query: &query{tables: []string{c.table}, columns: []string{"ID", c.column}}}
+			q := &query{tables: []string{c.table}, columns: []string{"ID", c.column}}
+			r := &result{session: &session{}, query: q}
 			r.inspectRow(func() []string { return []string{"7", c.value} })
 			if got := r.realTime == c.column; got != c.want {
 				t.Errorf("%+v: got %t", c, got)

@@ -42,7 +42,8 @@ func TestAProcessIDIsNoToken(t *testing.T) {
 		"f'10.0.0.7:{os.getpid()}'":               false,
 	} {
 		path := file(t, `exec python3 -S adapter.py "`+token+`"`)
-		if err := os.WriteFile(filepath.Join(filepath.Dir(path), "adapter.py"), []byte(tokenAdapter), 0o600); err != nil {
+		script := filepath.Join(filepath.Dir(path), "adapter.py")
+		if err := os.WriteFile(script, []byte(tokenAdapter), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		r := runCalm(t, path)
@@ -53,7 +54,8 @@ func TestAProcessIDIsNoToken(t *testing.T) {
 			}
 		}
 		_, isVacuous := judge.Vacuous(r)
-		if r.Error != "" || isVacuous || slices.Contains(kinds, "shared-token") != isShared || !isShared && kinds != nil {
+		isRight := isShared && slices.Contains(kinds, "shared-token") || !isShared && kinds == nil
+		if r.Error != "" || isVacuous || !isRight {
 			t.Errorf("%s: got the violations %q, and the error %q", token, kinds, r.Error)
 		}
 	}
