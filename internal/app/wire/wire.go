@@ -32,6 +32,8 @@ type Request struct {
 	// uses of that clock.
 	ComparesClock bool
 	Clock         trace.ClockUse
+	// MayStoreEmptyValue is true if holdfast's triggers may make MariaDB store the empty value in place of NULL.
+	MayStoreEmptyValue bool
 	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
 	// Moments are the times that its statements name. IsLocal is true for each that has no zone, and is read as UTC.
@@ -87,6 +89,8 @@ type Reply struct {
 	Deadlock bool
 	// InTransaction is true if a transaction is open afterwards.
 	InTransaction bool
+	// RealTime is the name of a column in upper case that has the real time and seems to belong to a lease, or "".
+	RealTime string
 	Changes
 }
 
