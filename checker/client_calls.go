@@ -149,6 +149,12 @@ func (f evidence) isUndisturbed(c lockCall) bool {
 	if f.troubled(c.Client, c.hold.Invoked, c.To) {
 		return false
 	}
+	cancelsRelease := func(x facts.Fault) bool {
+		return x.Fault == "cancel-release" && x.Start <= c.From && f.Concerns(&x, c.Client)
+	}
+	if c.F == history.Release && slices.ContainsFunc(f.Faults, cancelsRelease) { // it may have come before the hold
+		return false
+	}
 	isBrief := c.To-c.From < int64(ttl)/2
 	if c.F == history.Acquire {
 		return isBrief // a lock may count its lease from the start of a long wait

@@ -12,11 +12,13 @@ import (
 
 // Incidents are the violations of a run that have one cause.
 type Incidents struct {
-	// Key identifies the cause across runs; see [causeKey].
-	Key      string
-	Title    string
-	Fix      string
-	Severity checks.Severity
+	// Key identifies the cause across runs; see [CauseKey].
+	Key string
+	// Check and Kind name the violation that represents the cause.
+	Check, Kind string
+	Title       string
+	Fix         string
+	Severity    checks.Severity
 	// Count is the number of violations, effects and unlisted ones included. ByName divides it by "check: kind".
 	Count  int
 	ByName map[string]int
@@ -24,10 +26,19 @@ type Incidents struct {
 	Violations []checker.Found
 }
 
-// causeKey returns the key of a violation's cause, which is fit for a file name. It is the exemption of a design
+// ID identifies the cause over all runs of a lock. A bug has its title, because a key such as "broken" is common to
+// many.
+func (c Incidents) ID() string {
+	if c.Severity == checks.Bug {
+		return c.Title
+	}
+	return c.Key
+}
+
+// CauseKey returns the key of a violation's cause, which is fit for a file name. It is the exemption of a design
 // limit, such as "data-loss", and otherwise the kind with its exemption, such as "orphan" or "orphan-until-expiry".
 // An effect has the key of its incident's cause.
-func causeKey(check string, v checker.Found) string {
+func CauseKey(check string, v checker.Found) string {
 	kind := cmp.Or(v.Kind, check)
 	switch {
 	case v.EffectOf != "":
@@ -48,7 +59,7 @@ func IncidentsOf(r Run) []Incidents {
 	var all []Incidents
 	var representatives []Cause
 	add := func(check string, v checker.Found, count int) {
-		key, cause := causeKey(check, v), Cause{Check: check, Kind: cmp.Or(v.Kind, check), Found: v}
+		key, cause := CauseKey(check, v), Cause{Check: check, Kind: cmp.Or(v.Kind, check), Found: v}
 		i := slices.IndexFunc(all, func(c Incidents) bool { return c.Key == key })
 		if i < 0 {
 			i, all = len(all), append(all, Incidents{Key: key, ByName: map[string]int{}})
@@ -74,6 +85,7 @@ func IncidentsOf(r Run) []Incidents {
 	}
 	for i, cause := range representatives {
 		slices.SortStableFunc(all[i].Violations, compareDistance)
+		all[i].Check, all[i].Kind = cause.Check, cause.Kind
 		all[i].Title, all[i].Fix, all[i].Severity = cause.Title(), cause.Advice(), cause.Severity()
 	}
 	slices.SortStableFunc(all, func(a, b Incidents) int {
@@ -223,7 +235,7 @@ func linkEffects(trace *attribution.Trace, results []checker.Result) {
 			candidates = append(candidates, blockersOf(trace, v, blocking)...)
 		}
 		if i := slices.IndexFunc(candidates, func(c linked) bool { return c.explains(v) }); i >= 0 {
-			if key := causeKey(candidates[i].check, *candidates[i].Found); key != causeKey(v.check, *v.Found) {
+			if key := CauseKey(candidates[i].check, *candidates[i].Found); key != CauseKey(v.check, *v.Found) {
 				v.EffectOf = key
 			}
 		}

@@ -132,7 +132,8 @@ func (t *Trace) struckBy(x *Fault) int64 {
 	for _, i := range commands[sort.SearchInts(commands, x.StartIndex):] {
 		s := t.History.Events[i].Server
 		isMatch := want == "COMMAND" || want == strings.TrimSuffix(s.Cmd, "SHA")
-		if isMatch && !facts.IsError(s.Reply) && (key == "" || key == s.Key) {
+		isTrigger := t.timeOf(i) == x.Start // a further key of the script that has started the fault
+		if isMatch && !isTrigger && !facts.IsError(s.Reply) && (key == "" || key == s.Key) {
 			key, remaining = s.Key, remaining-1
 		}
 		if remaining <= 0 {
