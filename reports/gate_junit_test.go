@@ -58,7 +58,7 @@ func TestJUnitOfAGate(t *testing.T) {
 
 func TestJUnitHasAnErrorExactlyIfAnUnknownResultFailsTheCommand(t *testing.T) {
 	passed := judge.Conclude(judge.Run{Checks: []checker.Result{{Name: checks.Exclusion, Applies: true, Verdict: checker.Pass}}})
-	unknown := judge.Conclude(judge.Run{Checks: []checker.Result{{Name: checks.Liveness, Applies: true, Verdict: checker.Unknown}}})
+	unknown := judge.Conclude(judge.Run{Checks: []checker.Result{{Name: checks.Updates, Applies: true, Verdict: checker.Unknown}}})
 	random := func(runs ...*judge.Run) (cases []judge.Case) {
 		for i, run := range runs {
 			cases = append(cases, judge.Case{Index: i, TimeLimitNanos: 1, Run: run})

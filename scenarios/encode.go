@@ -54,6 +54,7 @@ func Encode(s *Scenario) ([]byte, error) {
 	putMap("final", e.changed(reflect.ValueOf(s.Final), reflect.ValueOf(usual.Final)))
 	putMap("expect", e.expect(s.Expect))
 	putMap("coverage", e.set(reflect.ValueOf(s.Coverage)))
+	doc = slices.DeleteFunc(doc, func(item entry) bool { return s.Drawn.includes(item.key) })
 	var out strings.Builder
 	writeMap(&out, "", "", doc)
 	if e.err != nil {

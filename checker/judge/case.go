@@ -35,7 +35,7 @@ type Case struct {
 	// TimeLimitNanos is the length of a run with a random nemesis, and 0 for any other run.
 	TimeLimitNanos int64  `json:"time_limit_ns,omitempty"`
 	Status         Status `json:"status"`
-	// Reason is why the case was not run.
+	// Reason is why the case was not run, or why a random test was not finished.
 	Reason string `json:"reason,omitempty"`
 	// File is the path of a scenario that is not built in.
 	File string `json:"file,omitempty"`
@@ -63,6 +63,8 @@ type Case struct {
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`
+	// Totals is set in Part 0 of a random test, whose Run is the first. Each further Part is a run that was kept.
+	Totals *Totals `json:"totals,omitempty"`
 	// Shrunk has an entry for each cause that this case is the first random run of its lock to show.
 	Shrunk []Shrunk `json:"shrunk,omitempty"`
 	// Margin is set if the case has tested a margin. Its findings then come from there, and not from Run.
@@ -95,7 +97,7 @@ type Calls struct {
 // Mode selects how a [Report] counts findings.
 type Mode string
 
-// The modes. All but ModeGate and ModeRandom have one finding per cause, not per violated check.
+// The modes. All but ModeGate have one finding per cause, not per violated check.
 const (
 	ModeGate      Mode = ""          // a gate of a suite file
 	ModeAuto      Mode = "auto"      // the automatic suite, in a gate or in go test
@@ -158,6 +160,9 @@ func (r *Report) findingsOf(c *Case) []rating {
 	if c.Margin != nil {
 		return rateMargin(c)
 	}
+	if r.Mode == ModeRandom {
+		return rateIncidents(c)
+	}
 	var all []rating
 	for _, f := range Findings(*c.Run) {
 		v := violationOf(*c.Run, f)
@@ -183,7 +188,8 @@ func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string)
 		waiver = InSearch
 	}
 	// If a run also has a finding that is the lock's fault, data loss on its servers is incidental.
-	waivable := c.Part > 0 || r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
+	isSearched := c.Part > 0 && !c.IsRandom()
+	waivable := isSearched || r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
 	isKnown, spread := r.compareWithBaseline(f)
 	switch {
 	case !f.Severity.AtLeast(r.Threshold(c)), waivable && Waived(f.Violation, waiver):

@@ -64,6 +64,21 @@ func (r *Report) tally() Tally {
 	}
 }
 
+// Word returns the verdict as reports print it. Locks with known bugs never pass.
+func (r *Report) Word() string {
+	switch {
+	case r.ExitCode == ExitExpected && r.HasKnownBugs():
+		return "NO NEW BUGS"
+	case r.ExitCode == ExitExpected:
+		return "PASSED"
+	case r.ExitCode == ExitViolation:
+		return "FAILED"
+	case r.ExitCode == ExitError:
+		return "ERROR"
+	}
+	return "UNKNOWN"
+}
+
 // EvaluateSearch is [Report.Evaluate] for a fault search that is a command of its own. Its exit code
 // follows from the tally of all its runs, of which the cases are only a selection.
 func (r *Report) EvaluateSearch(all Tally) {

@@ -53,7 +53,8 @@ func (r *Report) Gaps(c *Case) []Gap {
 		if c.Scenario == SearchName {
 			return []Gap{{Lock: c.Lock, Reason: "the fault search did not finish: " + c.Reason, State: New}}
 		}
-		return []Gap{{Reason: "not run: " + c.Reason, State: New, Runs: 1, Repeat: c.Repeat}}
+		runs := max(c.AllRuns().Missing, 1)
+		return []Gap{{Reason: "not run: " + c.Reason, State: New, Runs: runs, Repeat: c.Repeat}}
 	}
 	if c.Margin != nil {
 		return marginGaps(c)
@@ -129,7 +130,7 @@ func (r *Report) collectGaps(defects []Defect) {
 	}
 	for i := range r.Cases {
 		c := &r.Cases[i]
-		for _, g := range r.Gaps(c) {
+		for _, g := range append(r.Gaps(c), c.unfinishedGaps()...) {
 			add(g)
 		}
 		for i, reason := range c.Omitted {
@@ -141,7 +142,7 @@ func (r *Report) collectGaps(defects []Defect) {
 		}
 	}
 	for _, d := range defects {
-		if d.State == Known && d.endsRun() {
+		if d.State == Known && d.endsRun() && r.Mode != ModeRandom { // there the other runs go on
 			reason := "the rest of the run, which a known bug cuts short: " + d.Title
 			add(Gap{Lock: d.Lock, Scenario: d.Scenarios[0], Reason: reason, State: Tolerated})
 		}
@@ -150,11 +151,12 @@ func (r *Report) collectGaps(defects []Defect) {
 	r.NotTested = slices.DeleteFunc(r.NotTested, func(g Gap) bool { // another seed has tested it
 		return g.State == Tolerated && g.Check != "" && g.Runs < runs[[2]string{g.Lock, g.Scenario}]
 	})
-	r.tolerateRareGaps(runs)
+	r.collectRandomGaps()
 	if r.Incomplete {
 		add(Gap{Reason: "shards are missing", State: New, Runs: r.Suite.Runs - r.planned()})
 	}
-	if r.Interrupted && r.Counts[CaseSkipped] == 0 { // skipped cases say so already
+	hasUnfinished := slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Totals != nil && c.Totals.Missing > 0 })
+	if r.Interrupted && r.Counts[CaseSkipped] == 0 && !hasUnfinished { // such cases say so already
 		reason := "the gate was interrupted"
 		switch r.Mode {
 		case ModeExplore:

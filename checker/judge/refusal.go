@@ -17,6 +17,9 @@ func RefusesEvenNodes(r Run) bool { return r.Scenario == EvenNodesScenario && r.
 // refusalGap returns the gap that replaces the result of such a run in the automatic suite. A lock that refuses the
 // scenario calm too has not been tested at all.
 func (r *Report) refusalGap(c *Case) (Gap, bool) {
+	if gap, ok := r.refusedDraw(c); ok {
+		return gap, true
+	}
 	if r.Mode != ModeAuto || c.Run == nil || !RefusesEvenNodes(*c.Run) {
 		return Gap{}, false
 	}

@@ -278,6 +278,9 @@ func (c *Case) isPartialSearch() bool { return c.Calls != nil && c.Classes == 0 
 // if every run that could show it was conclusive, in every shard.
 func (r *Report) compareBaseline(rated []rating) {
 	r.Vanished, r.Untested = []Finding{}, []Finding{}
+	if r.Mode == ModeRandom { // random runs need not show a known bug
+		return
+	}
 	var seen []Finding
 	for _, g := range r.NotTested {
 		f, _ := g.Finding()

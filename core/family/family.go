@@ -18,6 +18,9 @@ const (
 	Pause     Family = "pause"
 	Kill      Family = "kill"
 	Slow      Family = "slow"
+	Message   Family = "message"
+	Error     Family = "error"
+	Cancel    Family = "cancel"
 	Other     Family = "other"
 )
 
@@ -29,10 +32,15 @@ var kinds = map[Family][]string{
 	Pause:     {"pause", "stall"},
 	Kill:      {"kill", "crash"},
 	Slow:      {"delay"},
+	Message:   {"strike", "lose-reply"},
+	Error:     {"error-reply", "flush", "evict"},
+	Cancel:    {"cancel", "cancel-release", "shutdown"},
 }
 
 // Random returns the families of the random nemesis, in the order of reports.
-func Random() []Family { return []Family{Partition, Failover, Clock, Pause, Kill, Slow} }
+func Random() []Family {
+	return []Family{Partition, Failover, Clock, Pause, Kill, Slow, Message, Error, Cancel}
+}
 
 // All returns every family, in the order of reports.
 func All() []Family { return append(Random(), Other) }

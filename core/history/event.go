@@ -72,8 +72,8 @@ type Header struct {
 	Keys []string `json:"keys,omitempty"`
 	// SilentRelease means that the lock's release returns no result.
 	SilentRelease bool `json:"silent_release,omitempty"`
-	// Strict means that the run was built to put one call into one state, so that the checks can demand an exact
-	// answer.
+	// Strict means that each command of the run belongs to a known call, because its workload has no threads, no
+	// nesting and no repeated calls. The checks can then demand an exact answer.
 	Strict bool `json:"strict,omitempty"`
 	// Traced means that the world recorded every command on keys that contain a lock's name, so
 	// anything absent from the server trace did not happen. Only the simulator guarantees this.

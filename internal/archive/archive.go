@@ -70,6 +70,8 @@ type Job struct {
 	Nemesis         string        `json:"nemesis,omitempty"`
 	NemesisInterval nemesis.Span  `json:"nemesis_interval,omitzero"`
 	TimeLimit       time.Duration `json:"time_limit_ns,omitempty"`
+	// Short makes such a scenario draw a short run instead of a long one.
+	Short bool `json:"short,omitempty"`
 	// Resource is where the protected resource is stored. Zero means in the harness. Its password is
 	// not saved.
 	Resource value.Place `json:"resource,omitzero"`

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/text"
 )
@@ -17,17 +18,17 @@ func (l *Lock) LostUpdates() string {
 }
 
 // Linearizable returns a table's cell: whether the history of every run was linearizable.
-func (l *Lock) Linearizable() string { return l.Linearizability.cell("yes", "no", "-") }
+func (l *Lock) Linearizable() string { return cell(l.Linearizability, "yes", "no", "-") }
 
 // FencingAudit returns a table's cell: whether tokens increased, and the resource accepted no stale one.
 func (l *Lock) FencingAudit() string {
 	if l.Runs == 0 {
 		return "-"
 	}
-	return l.Fencing.cell("passed", "failed", "no tokens")
+	return cell(l.Fencing, "passed", "failed", "no tokens")
 }
 
-func (a Audit) cell(passed, violated, notApplicable string) string {
+func cell(a judge.Audit, passed, violated, notApplicable string) string {
 	switch {
 	case a.Violated > 0:
 		return violated

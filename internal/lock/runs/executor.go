@@ -75,6 +75,7 @@ func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job
 	if j.Auto || s.Random != nil || x.confirmsRandom {
 		cfg.StopEarly = stopAtStorm
 	}
+	cfg.IsShort = j.Short
 	return cfg, err
 }
 
@@ -95,7 +96,7 @@ func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job
 func fit(s *scenarios.Scenario, lock impl.Spec, j archive.Job) *scenarios.Scenario {
 	fitted := *s
 	isBuiltIn := j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario)
-	if isBuiltIn && (j.Auto || lock.File != "" || s.Random != nil) { // the scenario was not written for this lock
+	if isBuiltIn && (j.Auto || lock.File != "") { // the scenario was not written for this lock
 		fitted.Suit(lock)
 	}
 	if s.Random != nil {

@@ -98,3 +98,26 @@ func withPlainTriggers(s *scenarios.Scenario) *scenarios.Scenario {
 	}
 	return &plain
 }
+
+// withoutFeatures returns a function for each optional part of a workload, which returns a scenario without that part,
+// or nil if it has none.
+func withoutFeatures() (all []func(*scenarios.Scenario) *scenarios.Scenario) {
+	for _, remove := range []func(*scenarios.Workload){
+		func(w *scenarios.Workload) { w.Threads = 0 },
+		func(w *scenarios.Workload) { w.Depth = 0 },
+		func(w *scenarios.Workload) { w.Locks, w.Order = nil, "" },
+		func(w *scenarios.Workload) { w.Windows = nil },
+		func(w *scenarios.Workload) { w.Impatient, w.Patience = nil, scenarios.DefaultWorkload().Patience },
+		func(w *scenarios.Workload) { w.Extend = nemesis.Span{} },
+		func(w *scenarios.Workload) { w.ReleaseRetries = 0 },
+	} {
+		all = append(all, func(s *scenarios.Scenario) *scenarios.Scenario {
+			plain := *s
+			if remove(&plain.Workload); reflect.DeepEqual(plain.Workload, s.Workload) {
+				return nil
+			}
+			return &plain
+		})
+	}
+	return all
+}

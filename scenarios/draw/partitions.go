@@ -1,4 +1,4 @@
-package randomfaults
+package draw
 
 import (
 	"slices"
@@ -18,6 +18,8 @@ func (g *generator) partitionShapes() []shape {
 		{1, cut, 1500, (*generator).nodeAlone},
 		{weightIf(g.hasReplicas(), 2), cut, 2500, (*generator).primaryWithClients},
 		{2, cut, 2500, (*generator).oneDirection},
+		{weightIf(g.isShort(), 4), cut, 2500, (*generator).someLinks},
+		{weightIf(g.isShort() && g.isQuorum() && g.Nodes >= 3, 6), cut, untilEnd, (*generator).minorityAlone},
 	}
 }
 
@@ -101,4 +103,17 @@ func (g *generator) oneDirection() (nemesis.Fault, nemesis.Trigger) {
 	client, when := g.someClient()
 	direction := pick(g, nemesis.Requests, nemesis.Replies)
 	return nemesis.Cut{From: []string{client}, To: g.someNodes(), Direction: direction}, when
+}
+
+// someLinks cuts a client off from some nodes.
+func (g *generator) someLinks() (nemesis.Fault, nemesis.Trigger) {
+	client, when := g.someClient()
+	direction := pick(g, nemesis.Both, nemesis.Both, nemesis.Requests, nemesis.Replies)
+	return nemesis.Cut{From: []string{client}, To: g.someNodes(), Direction: direction, Mode: g.cutMode()}, when
+}
+
+// minorityAlone cuts all clients off from a minority of the nodes, without which a lock must still be granted.
+func (g *generator) minorityAlone() (nemesis.Fault, nemesis.Trigger) {
+	minority := slices.Sorted(slices.Values(g.shuffled(g.nodeNames())[:1+g.intN((g.Nodes-1)/2)]))
+	return nemesis.Cut{From: []string{clients}, To: minority, Mode: g.cutMode()}, nemesis.Trigger{}
 }

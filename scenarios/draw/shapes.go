@@ -1,10 +1,47 @@
-package randomfaults
+package draw
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/family"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
+
+// shape is one way in which a family can disturb a run.
+type shape struct {
+	// weight is how often the shape is drawn, relative to the others of its family.
+	weight int
+	// needs is a step that a world must support to inject the shape.
+	needs nemesis.Step
+	// longest is the longest duration of the fault in a long run.
+	longest milliTTLs
+	// draw returns the fault, and the event that it waits for, if any. A nil fault leaves a gap in the schedule.
+	draw func(*generator) (nemesis.Fault, nemesis.Trigger)
+}
+
+// untilEnd, as [shape.longest], makes a fault of a short run last for all of that run.
+const untilEnd milliTTLs = -1
+
+// supportedShapes returns the shapes of a family that can be injected, each as often as its weight.
+func (g *generator) supportedShapes(f family.Family) (shapes []shape) {
+	for _, s := range g.shapesOf(f) {
+		if s.weight > 0 && g.canInject(s.needs) {
+			shapes = append(shapes, slices.Repeat([]shape{s}, s.weight)...)
+		}
+	}
+	return shapes
+}
+
+// isInstant reports whether a fault has no duration, because it is over at once or never heals.
+func isInstant(f nemesis.Fault) bool {
+	switch f.(type) {
+	case nemesis.Crash, nemesis.Shutdown, nemesis.Cancel, nemesis.CancelRelease, nemesis.Strike, nemesis.Flush:
+		return true
+	}
+	return false
+}
 
 // shapesOf returns the shapes of a family. Faults of one client last up to 2.5 TTLs, since most harm needs a lease
 // to run out. Faults that stop the lock for everyone are shorter, or it would hardly ever be held.
@@ -23,7 +60,7 @@ func (g *generator) shapesOf(f family.Family) []shape {
 	case family.Pause:
 		return []shape{
 			{4, needs(nemesis.Pause{}), 2500, (*generator).pause},
-			{1, nemesis.Step{When: anyCommand, Fault: nemesis.Pause{}}, 2500, (*generator).pauseAtCommand},
+			{1 + weightIf(g.isShort(), 2), nemesis.Step{When: anyCommand, Fault: nemesis.Pause{}}, 2500, (*generator).pauseAtCommand},
 			{1, needs(nemesis.Stall{}), 1200, (*generator).stall},
 		}
 	case family.Kill:
@@ -40,6 +77,15 @@ func (g *generator) shapesOf(f family.Family) []shape {
 			{1, delay, 1000, (*generator).slowResource},
 			{weightIf(g.hasReplicas(), 2), delay, 2500, (*generator).slowReplication},
 		}
+	case family.Message:
+		return []shape{
+			strikeShape(2, cluster.LoseRequest), strikeShape(2, cluster.LoseReply),
+			strikeShape(3, cluster.DelayRequest), strikeShape(3, cluster.DelayReply),
+		}
+	case family.Error:
+		return errorShapes()
+	case family.Cancel:
+		return g.cancelShapes()
 	}
 	return nil
 }
@@ -108,16 +154,26 @@ func killShape(weight int, data cluster.Data) shape {
 	return shape{weight, needs(nemesis.Kill{Data: data}), 600, draw}
 }
 
-// leastSurvivors is the number of clients that are never terminated, so that two can contend while one is paused.
-const leastSurvivors = 3
+// mayTerminate reports whether another client may be terminated, and counts it. In a long run three are left, so
+// that two can contend while one is paused.
+func (g *generator) mayTerminate() bool {
+	leastSurvivors := 3
+	if g.isShort() {
+		leastSurvivors = 1
+	}
+	if g.run.Clients-g.crashed <= leastSurvivors {
+		return false
+	}
+	g.crashed++
+	return true
+}
 
 // crash terminates the holder. It returns no fault if too few clients would be left.
 func (g *generator) crash() (nemesis.Fault, nemesis.Trigger) {
-	if g.Clients-g.crashed <= leastSurvivors {
+	if !g.mayTerminate() {
 		return nil, nemesis.Trigger{}
 	}
-	g.crashed++
-	return nemesis.Crash{Client: caller}, g.stepOfHold()
+	return nemesis.Crash{Client: cmp.Or(g.target, caller)}, g.stepOfHold()
 }
 
 // latency draws the delay of a link, from a slow network to more than a lease.

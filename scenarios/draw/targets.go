@@ -1,4 +1,4 @@
-package randomfaults
+package draw
 
 import (
 	"slices"
@@ -27,7 +27,12 @@ func names(n int, name func(int) string) (all []string) {
 }
 
 func (g *generator) nodeNames() []string   { return names(g.Nodes, cluster.NodeName) }
-func (g *generator) clientNames() []string { return names(g.Clients, cluster.ClientName) }
+func (g *generator) clientNames() []string { return names(g.run.Clients, cluster.ClientName) }
+
+func (g *generator) anyClient() string { return pick(g, g.clientNames()...) }
+
+// isShort reports whether the faults are those of a short run.
+func (g *generator) isShort() bool { return g.target != "" }
 
 // serverNames returns the nodes and the sentinels.
 func (g *generator) serverNames() []string {
@@ -40,22 +45,22 @@ func (g *generator) shuffled(names []string) []string {
 }
 
 // hasPrimary reports whether one node serves the lock at a time.
-func (g *generator) hasPrimary() bool {
-	usesAllNodes := g.Quorum && g.Topology == cluster.Independent
-	return !g.Topology.Store() && !usesAllNodes
-}
+func (g *generator) hasPrimary() bool { return !g.Topology.Store() && !g.isQuorum() }
+
+// isQuorum reports whether the lock uses all of several independent nodes.
+func (g *generator) isQuorum() bool { return g.Lock.Quorum && g.Topology == cluster.Independent }
 
 func (g *generator) hasReplicas() bool {
 	return g.Topology.Replicates() || g.Topology == cluster.RedisCluster
 }
 
 // someNodes draws the nodes that a fault strikes. As in Jepsen, those are the primary or the leader, one node, a
-// minority, a majority or all.
+// minority, a majority or all. A short run has too few faults to spend them on a replica.
 func (g *generator) someNodes() []string {
-	if g.hasPrimary() && g.rng.IntN(2) == 0 {
+	if g.hasPrimary() && (g.isShort() || g.oneIn(2)) {
 		return []string{cluster.Primary}
 	}
-	if g.Topology.HasLeader() && g.rng.IntN(2) == 0 {
+	if g.Topology.HasLeader() && g.oneIn(2) {
 		return []string{leader}
 	}
 	majority := g.Nodes/2 + 1
@@ -63,12 +68,15 @@ func (g *generator) someNodes() []string {
 	return slices.Sorted(slices.Values(g.shuffled(g.nodeNames())[:count]))
 }
 
-// someClient draws the client that a fault strikes, and the event that the fault waits for. Two in three such
-// faults aim at the holder, because a fault that misses every hold tests little.
+// someClient draws the client that a fault strikes, and the event that the fault waits for. In a long run, two
+// in three such faults aim at the holder, because a fault that misses every hold tests little.
 func (g *generator) someClient() (string, nemesis.Trigger) {
-	switch g.rng.IntN(3) {
+	if g.isShort() {
+		return g.target, nemesis.Trigger{}
+	}
+	switch g.intN(3) {
 	case 0:
-		return pick(g, g.clientNames()...), nemesis.Trigger{}
+		return g.anyClient(), nemesis.Trigger{}
 	case 1:
 		return holder, nemesis.Trigger{}
 	}

@@ -1,13 +1,13 @@
-package randomfaults
+package draw
 
 import (
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // reached returns the nodes that each party reaches during a partition, including itself.
@@ -23,7 +23,10 @@ func reached(g *generator, f nemesis.Fault) map[string][]string {
 }
 
 func fiveNodes(seed uint64) *generator {
-	return &generator{Options: options(seed, cluster.Independent), rng: rand.New(rand.NewPCG(seed, 0))}
+	g := newGenerator(&scenarios.Scenario{Clients: 4}, options(seed, cluster.Independent))
+	g.source = newSource(seed, "test")
+	g.fixDeployment()
+	return g
 }
 
 func TestPartitionShapes(t *testing.T) {

@@ -1,0 +1,119 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/core/family"
+)
+
+// randomTest is the runs of one lock in one scenario with a random nemesis.
+type randomTest struct {
+	lock, scenario string
+	Totals
+}
+
+// randomTests returns the report's random tests, in the order of their cases.
+func (r *Report) randomTests() (all []*randomTest) {
+	for i := range r.Cases {
+		c := &r.Cases[i]
+		if !c.IsRandom() || c.Part > 0 {
+			continue
+		}
+		n := slices.IndexFunc(all, func(t *randomTest) bool { return t.lock == c.Lock && t.scenario == c.Scenario })
+		if n < 0 {
+			n, all = len(all), append(all, &randomTest{lock: c.Lock, scenario: c.Scenario})
+		}
+		all[n].Add(c.AllRuns())
+	}
+	return all
+}
+
+// collectRandomGaps judges what a random test has covered as a whole. One short run covers little, and the others
+// make up for that.
+func (r *Report) collectRandomGaps() {
+	for _, t := range r.randomTests() {
+		var kept []Gap
+		for _, g := range r.NotTested {
+			isOfTest := g.Lock == t.lock && g.Scenario == t.scenario && g.Check != ""
+			if !isOfTest || t.weigh(&g) {
+				kept = append(kept, g)
+			}
+		}
+		r.NotTested = kept
+		if reason := t.whyWeak(); reason != "" {
+			r.NotTested = append(r.NotTested, Gap{Lock: t.lock, Scenario: t.scenario, Reason: reason, State: New})
+		}
+	}
+}
+
+// essentialChecks must have a verdict in most runs of a random test. Any other check needs only one.
+var essentialChecks = []string{checks.Coverage, checks.Exclusion, checks.Updates, checks.Linearizability}
+
+// weigh counts the runs that have the gap of a check, and reports whether it is a gap of the whole test.
+func (t *randomTest) weigh(g *Gap) bool {
+	g.Runs = max(g.Runs, t.Inconclusive[g.Check])
+	wasJudged := g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check)
+	switch {
+	case g.State != New || !wasJudged:
+		return true
+	case slices.Contains(essentialChecks, g.Check):
+		return 2*g.Runs >= t.Runs
+	}
+	g.State = Tolerated
+	return g.Runs >= t.Runs
+}
+
+// leastHeldPercent is the share of a random test for which the lock must be held. The built-in scenario holds it for
+// about half of the time.
+const leastHeldPercent = 5
+
+// whyWeak returns why the runs have tested little, or "". Too strong a nemesis lets nobody hold the lock, and too
+// weak a one disturbs no holder.
+func (t *randomTest) whyWeak() string {
+	injected, metHold := 0, 0
+	for _, f := range family.All() {
+		injected, metHold = injected+t.Figures[f.FigureInjected()], metHold+t.Figures[f.FigureMetHold()]
+	}
+	const moreFaults = "use a longer --time-limit, or a shorter --nemesis-interval"
+	switch {
+	case t.Judged == 0 || t.Missing > 0 || 2*t.Inconclusive[checks.Coverage] >= t.Runs: // another gap explains that
+		return ""
+	case t.HeldPercent() < leastHeldPercent:
+		return fmt.Sprintf("the lock was held for less than %d %% of the time: "+
+			"use fewer families in --nemesis, or a longer --nemesis-interval", leastHeldPercent)
+	case t.Figures[family.FigureUncontended] == t.Judged:
+		return "no client asked for the lock while another held it"
+	case injected == 0:
+		return "no fault was injected: " + moreFaults
+	case metHold == 0:
+		return "no fault met a hold: " + moreFaults
+	}
+	return ""
+}
+
+// unfinishedGaps returns the runs of a random case that have no result.
+func (c *Case) unfinishedGaps() (gaps []Gap) {
+	if c.Totals == nil {
+		return nil
+	}
+	if n := c.Totals.Missing; n > 0 && c.Run != nil { // otherwise the case itself was not run
+		gaps = append(gaps, Gap{Reason: "not run: " + c.Reason, State: New, Runs: n})
+	}
+	if n := c.Totals.Failed; n > 1 {
+		gaps = append(gaps, Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: "failed in all", State: New, Runs: n})
+	}
+	return gaps
+}
+
+// refusedDraw returns the gap that replaces the result of a random run whose TTL or nodes the lock has rejected. A
+// lock that rejects every run has not been tested at all.
+func (r *Report) refusedDraw(c *Case) (Gap, bool) {
+	if !c.IsRandom() || c.Run == nil || c.Run.Refusal == "" {
+		return Gap{}, false
+	}
+	hasRun := slices.ContainsFunc(r.randomTests(), func(t *randomTest) bool { return t.lock == c.Lock && t.Judged > 0 })
+	reason := NotApplicable("some of the drawn TTLs or numbers of nodes", c.Run.Refusal)
+	return Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: reason, State: Tolerated}, hasRun
+}

@@ -1,0 +1,105 @@
+package draw
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/holdfast-io/holdfast/core/family"
+	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/nemesis"
+	"github.com/holdfast-io/holdfast/scenarios"
+)
+
+// Test is a random test of one lock, which lasts for a time limit.
+type Test struct {
+	Scenario  *scenarios.Scenario
+	Lock      impl.Spec
+	Families  []family.Family
+	Seed      uint64
+	TimeLimit time.Duration
+	// TTL is that of every run, unless DrawsTTL is set.
+	TTL      time.Duration
+	DrawsTTL bool
+}
+
+// Run is one of the runs into which a test is divided.
+type Run struct {
+	// Round is 0 for the first run, 1 for the second, and so on.
+	Round       int
+	Seed        uint64
+	TTL, Length time.Duration
+	// IsShort is true for a run of [Short], and false for one of [Long].
+	IsShort bool
+}
+
+const (
+	// SeedStride separates the seeds of the runs of a test. The first run has the test's seed, and the runs of two
+	// nearby seeds have nothing in common.
+	SeedStride = 1_000_000
+	// One run in longPeriod is long, beginning with the one after firstLong short ones.
+	longPeriod = 40
+	firstLong  = 9
+)
+
+// Runs yields independent runs that together last for the time limit. All that it decides about a run follows from
+// that run's seed, so a test with the seed and the length of a run consists of just that run.
+func Runs(t Test) iter.Seq[Run] {
+	return func(yield func(Run) bool) {
+		r := Run{Seed: t.Seed}
+		for left := t.TimeLimit; left > 0; left -= r.Length {
+			r.IsShort = t.isShort(r.Seed)
+			r.TTL = t.ttl(r)
+			r.Length = t.Scenario.Length.Of(r.TTL)
+			if r.IsShort {
+				r.Length = min(r.Length, t.shortLength(r))
+			}
+			r.Length = min(max(r.Length.Truncate(time.Millisecond), time.Millisecond), left)
+			if !yield(r) {
+				return
+			}
+			r.Round, r.Seed = r.Round+1, r.Seed+SeedStride
+		}
+	}
+}
+
+// drawnTTLs are mostly short, because a client's own timeouts and retry delays are fixed. Fractions of a second show
+// a lock that rounds its TTL.
+var drawnTTLs = []time.Duration{
+	800 * time.Millisecond, time.Second, time.Second, 1500 * time.Millisecond, 1500 * time.Millisecond,
+	2500 * time.Millisecond, 10 * time.Second,
+}
+
+func (t Test) ttl(r Run) time.Duration {
+	ttl := time.Second // a long run with a long TTL would use up the time limit
+	if r.IsShort {
+		ttl = pick(newSource(r.Seed, "ttl"), drawnTTLs...)
+	}
+	if !t.DrawsTTL || ttl < 2*t.Lock.MinHold {
+		return t.TTL
+	}
+	return ttl
+}
+
+func (t Test) isShort(seed uint64) bool {
+	s := t.Scenario
+	if hasTimeline := len(s.Nemesis) > 0 || len(s.Workload.Windows) > 0; hasTimeline {
+		return false
+	}
+	hasLongRuns := slices.ContainsFunc(t.Families, func(f family.Family) bool { return slices.Contains(longFamilies, f) })
+	return !hasLongRuns || seed/SeedStride%longPeriod != firstLong
+}
+
+// shortLength leaves room for a round of the scenario's own workload.
+func (t Test) shortLength(r Run) time.Duration {
+	length := ShortLength(r.Seed).Of(r.TTL)
+	if w := t.Scenario.Workload; !t.Scenario.Drawn.Workload {
+		length += w.Hold.Of(r.TTL) + w.Think.Of(r.TTL)
+	}
+	return length
+}
+
+// ShortLength draws the length of a short run.
+func ShortLength(seed uint64) nemesis.Span {
+	return newSource(seed, "length").spanAmong(1500, 2500, 4000)
+}
