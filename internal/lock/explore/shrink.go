@@ -90,10 +90,7 @@ func simpler(p plan) (out []plan) {
 	}
 	if p.drawn { // the faults of other plans are their cause, which baselines refer to
 		for i := range p.faults {
-			q := newPlan(p.scenario, slices.Delete(slices.Clone(p.faults), i, i+1)...)
-			q.drawn = true
-			q.describeDrawn()
-			out = append(out, q)
+			out = append(out, newDrawnPlan(p.scenario, slices.Delete(slices.Clone(p.faults), i, i+1)))
 		}
 	}
 	w := p.scenario.Workload
