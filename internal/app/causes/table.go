@@ -141,7 +141,7 @@ var table = []Cause{
 		Fix: "Keep renewing after an error and during shutdown, or stop the work when renewal ends. " +
 			"If your library cannot, make the TTL longer than the work.",
 		rules: []rule{
-			when(broken, lapse(facts.RenewalStopped)), when(broken, stored(leadsWhileCutOff)),
+			when(broken, lapse(facts.RenewalStopped)), when(broken, withAllLocks(leadsWhileCutOff)),
 			when(notBroken, stored(renewalAbandoned)), despiteLimit(stored(renewalAbandoned)),
 		},
 	},

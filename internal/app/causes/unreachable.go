@@ -50,7 +50,7 @@ func leadsWhileCutOff(f *facts.Facts) *Evidence {
 		return nil
 	}
 	next := f.Successor(h)
-	const summary = "%s, while it was cut off from its servers. w%d became the leader. " +
+	const summary = "%s, while it was cut off. w%d became the leader. " +
 		"Over a lease later, w%d still began new work."
 	evidence := at(work, summary, leaseEnd(h), next.Worker, h.Worker)
 	evidence.Related = []int{h.Acquire, next.Acquire}

@@ -32,7 +32,8 @@ type fastForward struct {
 // hasPlainWaits reports whether the trace of a plan shows how each worker waits. It does not if an order holds the
 // polls up, if workers share a process or disagree about the time, or if polls fail because a server is away.
 func hasPlainWaits(p plan.Plan) bool {
-	hasOutage := p.Has(plan.Outage) || p.Has(plan.LongOutage) || p.Has(plan.Election) || p.Has(plan.Partition)
+	hasOutage := p.Has(plan.Outage) || p.Has(plan.LongOutage) || p.Has(plan.Election) ||
+		p.Has(plan.Partition) || p.Has(plan.PartitionLock)
 	return !p.Ordered && !p.Shared && !p.Revisits && !p.Has(plan.ClockAhead) && !hasOutage
 }
 

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/trace"
@@ -12,7 +13,43 @@ import (
 // IsLeadership reports whether a holder keeps renewing the lock for as long as it runs.
 func (l Lock) IsLeadership() bool { return l.Renewed && !l.EndsEarly }
 
-// WorkOfDeposedLeader returns the hold of a leader that has lost its lease in a partition, and the first checked work
+// learnLed adds which work a run without faults leaves to a leader.
+func (p *Profile) learnLed(t *trace.Trace) {
+	if !p.anyLock(Lock.IsLeadership) {
+		return
+	}
+	f := findStoredLocks(t, p)
+	leads := func(h *Hold) bool { return f.LockOf(h).IsLeadership() }
+	for i, e := range t.All() {
+		if isLed, isSeen := p.Led[e.Site]; f.IsWork(i) && (isLed || !isSeen) {
+			p.Led[e.Site] = slices.ContainsFunc(f.HeldAt(i), leads)
+		}
+	}
+}
+
+// IsWorkOfLeader reports whether an event is work that only a leader does, and that may break the invariant. A
+// scheduler leaves the checked work to whoever takes its jobs, so any of its own writes counts.
+func (f *Facts) IsWorkOfLeader(event int) bool {
+	e := &f.Events[event]
+	switch {
+	case !f.Profile.Led[e.Site]:
+		return false
+	case f.IsChecked(event):
+		return f.isCheckedEffect(event)
+	}
+	return e.Answered != 0 && f.mayLeaveChange(event) && !f.Profile.leaderDoesCheckedWork()
+}
+
+func (p *Profile) leaderDoesCheckedWork() bool {
+	for site, isLed := range p.Led {
+		if isLed && p.Checked[site] {
+			return true
+		}
+	}
+	return false
+}
+
+// WorkOfDeposedLeader returns the hold of a leader that has lost its lease in a partition, and the first work
 // that it has begun over a whole lease later. It returns nil and -1 if there is none. Earlier work may have been under
 // way, after a check that was right at its time.
 //
@@ -28,9 +65,7 @@ func (f *Facts) WorkOfDeposedLeader() (*Hold, int) {
 		if !f.LockOf(h).IsLeadership() || f.Successor(h) == nil {
 			continue
 		}
-		work := f.AfterEnd(h, func(i int) bool {
-			return f.NeedsLock(i) && f.isCheckedEffect(i) && f.isBegunLate(i, h, cut)
-		})
+		work := f.AfterEnd(h, func(i int) bool { return f.IsWorkOfLeader(i) && f.isBegunLate(i, h, cut) })
 		if work >= 0 {
 			return h, work
 		}
@@ -54,7 +89,7 @@ func (f *Facts) isBegunLate(work int, h *Hold, cut *trace.Fault) bool {
 		began = f.firstHeldUp(cut, work, func(i int) bool { return f.sharesConnection(i, work) })
 	}
 	// The work may also repeat or continue work that has hung.
-	earlier := f.firstHeldUp(cut, work, func(i int) bool { return f.Profile.Guarded[f.Events[i].Site] })
+	earlier := f.firstHeldUp(cut, work, func(i int) bool { return f.Profile.Led[f.Events[i].Site] })
 	return began <= healed && min(began, earlier) > h.To+lease
 }
 

@@ -33,23 +33,24 @@ type injection struct {
 
 // injections has a row for each kind of fault.
 var injections = map[plan.Kind]injection{
-	plan.ClockAhead:  {trace.ClockAhead, atStart, (*Client).noteClock},
-	plan.PauseBefore: {trace.Paused, beforeRecording, (*Client).pause},
-	plan.Partition:   {trace.CutOff, beforeRecording, (*Client).cutOff},
-	plan.LoseRequest: {trace.LostRequest, beforeSending, (*Client).loseRequest},
-	plan.ErrorBefore: {trace.LostRequest, atService, (*Client).failBeforeEffect},
-	plan.ErrorAfter:  {trace.LostReply, atService, (*Client).failAfterEffect},
-	plan.PauseAfter:  {trace.Paused, afterSending, (*Client).pause},
-	plan.Crash:       {trace.Crashed, afterSending, (*Client).crash},
-	plan.Terminate:   {trace.Terminated, afterSending, (*Client).terminate},
-	plan.Failover:    {trace.LostWrites, afterSending, (*Client).failOver},
-	plan.Election:    {trace.NoPrimary, afterSending, (*Client).forceElection},
-	plan.Outage:      {trace.ServerDown, afterSending, (*Client).stopRedis},
-	plan.LongOutage:  {trace.ServerDown | trace.LockDown, afterSending, (*Client).stopRedis},
-	plan.DropIdle:    {trace.LostSession, beforeReply, (*Client).dropConnection},
-	plan.LoseReply:   {trace.LostReply, beforeReply, (*Client).loseReply},
-	plan.SlowCall:    {trace.SlowReply, beforeReply, (*Client).delayReply},
-	plan.Restart:     {trace.Restarted, beforeReply, (*Client).restartRedis},
+	plan.ClockAhead:    {trace.ClockAhead, atStart, (*Client).noteClock},
+	plan.PauseBefore:   {trace.Paused, beforeRecording, (*Client).pause},
+	plan.Partition:     {trace.CutOff, beforeRecording, (*Client).cutOff},
+	plan.PartitionLock: {trace.CutOff, beforeRecording, (*Client).cutOff},
+	plan.LoseRequest:   {trace.LostRequest, beforeSending, (*Client).loseRequest},
+	plan.ErrorBefore:   {trace.LostRequest, atService, (*Client).failBeforeEffect},
+	plan.ErrorAfter:    {trace.LostReply, atService, (*Client).failAfterEffect},
+	plan.PauseAfter:    {trace.Paused, afterSending, (*Client).pause},
+	plan.Crash:         {trace.Crashed, afterSending, (*Client).crash},
+	plan.Terminate:     {trace.Terminated, afterSending, (*Client).terminate},
+	plan.Failover:      {trace.LostWrites, afterSending, (*Client).failOver},
+	plan.Election:      {trace.NoPrimary, afterSending, (*Client).forceElection},
+	plan.Outage:        {trace.ServerDown, afterSending, (*Client).stopRedis},
+	plan.LongOutage:    {trace.ServerDown | trace.LockDown, afterSending, (*Client).stopRedis},
+	plan.DropIdle:      {trace.LostSession, beforeReply, (*Client).dropConnection},
+	plan.LoseReply:     {trace.LostReply, beforeReply, (*Client).loseReply},
+	plan.SlowCall:      {trace.SlowReply, beforeReply, (*Client).delayReply},
+	plan.Restart:       {trace.Restarted, beforeReply, (*Client).restartRedis},
 }
 
 // noteClock adds a note with the time 0. [Client.ClockOffset] does the rest.
@@ -162,6 +163,8 @@ type target struct {
 	worker, event int
 	// inTransaction is true if the reply has left a transaction open.
 	inTransaction bool
+	// objects are the keys or tables of the request. They are set only for a partition.
+	objects []string
 }
 
 // server returns the Redis server that gets the request, or "".

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -21,6 +22,8 @@ import (
 // A request enters the trace when it arrives, so that the events stay in the order of their effects.
 type partition struct {
 	began time.Time
+	// lock has the keys or tables that a [plan.PartitionLock] cuts off. Without any, all connections are cut.
+	lock []string
 
 	mu sync.Mutex
 	// waiting has an action for each piece of traffic. The partition is over when the last one is done.
@@ -53,14 +56,22 @@ func (p *partition) next() (action func()) {
 
 // cutOffIfDue begins the plan's partition, if that is planned for a request.
 func (c *Client) cutOffIfDue(o *observation) {
-	c.inject(c.run.strike(nextNote, func(f plan.Fault) bool { return f.Kind == plan.Partition && o.isTarget(f) }))
+	f := c.run.strike(nextNote, func(f plan.Fault) bool {
+		return injections[f.Kind].effect == trace.CutOff && o.isTarget(f)
+	})
+	if f.Kind != "" {
+		c.cutOff(f, target{objects: o.Objects})
+	}
 }
 
 // cutOff begins a partition. It ends early with the worker, whose sessions would otherwise outlast the run.
-func (c *Client) cutOff(f plan.Fault, _ target) {
-	p := &partition{began: time.Now()}
+func (c *Client) cutOff(f plan.Fault, at target) {
+	p, from := &partition{began: time.Now()}, "its servers"
+	if f.Kind == plan.PartitionLock && len(at.objects) > 0 {
+		p.lock, from = at.objects, "its lock"
+	}
 	c.partition.Store(p)
-	c.run.noteFault(c.Worker, "is cut off from its servers for %s", format.Seconds(f.For))
+	c.run.noteFault(c.Worker, "is cut off from %s for %s", from, format.Seconds(f.For))
 	c.run.background.Go(func() {
 		c.sleep(untilSlot(partitionSlot, f.For))
 		for {
@@ -74,12 +85,23 @@ func (c *Client) cutOff(f plan.Fault, _ target) {
 	})
 }
 
+// cutIfOnLock adds the connection to a partition of a lock, if a request uses the key or the table of that lock.
+// Whatever follows on the connection waits too, because TCP keeps the order.
+func (t *tap) cutIfOnLock(o *observation) {
+	p := t.client.acting().partition.Load()
+	isLock := func(name string) bool { return slices.Contains(p.lock, name) }
+	if p != nil && slices.ContainsFunc(o.Objects, isLock) {
+		t.cutAt.CompareAndSwap(nil, new(time.Now()))
+	}
+}
+
 // partition returns the partition that affects the connection, or nil. It may be over.
 func (t *tap) partition() *partition {
-	if t.kind != trace.Redis && !t.kind.IsSQL() {
+	p := t.client.acting().partition.Load()
+	if p == nil || !t.kind.IsStore() || (p.lock != nil && t.cutAt.Load() == nil) {
 		return nil
 	}
-	return t.client.acting().partition.Load()
+	return p
 }
 
 // Unreachable reports whether the network drops the connection's packets, which TCP keepalive would notice.
@@ -132,7 +154,7 @@ func (t *tap) holdRequest(o observation, request wire.Request, b []byte) bool {
 // the partition still arrives, because the time of a reply is taken for the time of a statement's effect.
 func (t *tap) holdReply() {
 	p := t.partition()
-	if p == nil || time.Since(p.began) <= trace.ReplyTime {
+	if p == nil || time.Since(*cmp.Or(t.cutAt.Load(), &p.began)) <= trace.ReplyTime {
 		return
 	}
 	arrived := make(chan struct{})

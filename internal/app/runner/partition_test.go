@@ -60,3 +60,24 @@ func TestAPartitionHoldsUpMessagesFromTheServer(t *testing.T) {
 	execute(t, runner.App{Worker: worker}, "0s,2s/1m/w1/partition/2/10s", noLocks{})
 	equal(t, "wait", waited.Round(time.Second), 11*time.Second)
 }
+
+func TestAPartitionOfALockHoldsUpOnlyTheConnectionsThatUseIt(t *testing.T) {
+	var got []time.Duration
+	worker := actor(func(ctx context.Context, env runner.Env, _ *runner.Client) {
+		first, second, third := withTimeout(env, time.Second), withTimeout(env, -1), withTimeout(env, -1)
+		defer first.Close()
+		defer second.Close()
+		defer third.Close()
+		began := time.Now()
+		for _, send := range []func(){
+			func() { first.Set(ctx, "lock", 1, time.Second) },
+			func() { second.Incr(ctx, "n") },
+			func() { third.Get(ctx, "lock") },
+		} {
+			send()
+			got = append(got, time.Since(began).Round(time.Second))
+		}
+	})
+	execute(t, runner.App{Worker: worker}, "0s/1m/w1/partition-lock/1/10s", noLocks{})
+	equal(t, "ends of the requests", fmt.Sprint(got), "[1s 1s 10s]")
+}

@@ -177,17 +177,18 @@ func TestEachFaultIsRecordedWithItsNote(t *testing.T) {
 		effect trace.Effect
 		note   string
 	}{
-		"pause-before/1/2s": {trace.Paused, "is paused for 2s"},
-		"pause-after/1/2s":  {trace.Paused, "is paused for 2s"},
-		"lose-request/1/0s": {trace.LostRequest, "loses its connection before this request arrives"},
-		"lose-reply/1/0s":   {trace.LostReply, "loses its connection before the reply arrives"},
-		"slow-call/1/2s":    {trace.SlowReply, "waits 2s for this reply"},
-		"partition/1/2s":    {trace.CutOff, "is cut off from its servers for 2s"},
-		"crash/1/0s":        {trace.Crashed, "crashes"},
-		"sigterm/1/0s":      {trace.Terminated, "receives SIGTERM"},
-		"outage/1/2s":       {trace.ServerDown, "Redis is down for 2s"},
-		"long-outage/1/2s":  {trace.ServerDown | trace.LockDown, "Redis is down for 2s"},
-		"failover/1/0s":     {trace.LostWrites, "Redis fails over to a replica that lacks the last 100ms of writes"},
+		"pause-before/1/2s":   {trace.Paused, "is paused for 2s"},
+		"pause-after/1/2s":    {trace.Paused, "is paused for 2s"},
+		"lose-request/1/0s":   {trace.LostRequest, "loses its connection before this request arrives"},
+		"lose-reply/1/0s":     {trace.LostReply, "loses its connection before the reply arrives"},
+		"slow-call/1/2s":      {trace.SlowReply, "waits 2s for this reply"},
+		"partition/1/2s":      {trace.CutOff, "is cut off from its servers for 2s"},
+		"partition-lock/1/2s": {trace.CutOff, "is cut off from its lock for 2s"},
+		"crash/1/0s":          {trace.Crashed, "crashes"},
+		"sigterm/1/0s":        {trace.Terminated, "receives SIGTERM"},
+		"outage/1/2s":         {trace.ServerDown, "Redis is down for 2s"},
+		"long-outage/1/2s":    {trace.ServerDown | trace.LockDown, "Redis is down for 2s"},
+		"failover/1/0s":       {trace.LostWrites, "Redis fails over to a replica that lacks the last 100ms of writes"},
 	} {
 		got := execute(t, runner.App{Worker: actor(increment)}, "0s/1m/w1/"+fault, noLocks{})
 		note := got.Events[got.Find(func(e *trace.Event) bool { return e.Does(trace.Inject) })]

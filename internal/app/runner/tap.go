@@ -35,6 +35,8 @@ type tap struct {
 	isClosed         atomic.Bool
 	// hasSent is true once a request of a worker has gone to the server.
 	hasSent atomic.Bool
+	// cutAt is when a partition of a lock has cut this connection, or nil.
+	cutAt atomic.Pointer[time.Time]
 
 	mu      sync.Mutex
 	decoder wire.Decoder
@@ -93,6 +95,7 @@ func (t *tap) Write(b []byte) (int, error) {
 	}
 	o := t.observe(request, location)
 	c.cutOffIfDue(&o)
+	t.cutIfOnLock(&o)
 	if t.holdRequest(o, request, b) {
 		return len(b), nil
 	}

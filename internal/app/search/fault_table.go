@@ -71,7 +71,11 @@ var faultTable = []faultRow{
 	{kind: plan.Restart, rounds: []length{long, short}, applies: restartApplies, endsRenewals: true, leavesState: true},
 	{
 		kind: plan.Partition, rounds: []length{long}, applies: partitionApplies,
-		duration: partitionDuration, refine: beforeLeadersRest, endsRenewals: true,
+		duration: (*planner).delay, endsRenewals: true,
+	},
+	{
+		kind: plan.PartitionLock, rounds: []length{long}, applies: lockPartitionApplies,
+		duration: lockPartitionDuration, refine: beforeLeadersRest, endsRenewals: true,
 	},
 	{kind: plan.Outage, rounds: []length{short}, applies: outageApplies, duration: outageDuration},
 	{kind: plan.Election, rounds: []length{short}, applies: electionApplies},

@@ -23,6 +23,7 @@ func TestALeaderThatIsCutOffMustStepDown(t *testing.T) {
 	}
 	stores := map[string]func(*testing.T) Options{
 		"redis": func(*testing.T) Options { return Options{Once: `invoice \d+`} },
+		"queue": func(*testing.T) Options { return Options{Once: `invoice \d+`} },
 		"postgres": func(t *testing.T) Options {
 			const tables = "DROP TABLE IF EXISTS leader, invoices; CREATE TABLE invoices (n int); " +
 				"CREATE TABLE leader AS SELECT 'nobody' AS owner, '2000-01-01'::timestamptz AS expires"
@@ -42,7 +43,8 @@ func TestALeaderThatIsCutOffMustStepDown(t *testing.T) {
 			t.Run(store+" "+variant, func(t *testing.T) {
 				o := optionsOf(t)
 				o.Command = []string{"python3", leader, store, variant}
-				s := search.Search{Options: options.Options{For: 90 * time.Second}, Kinds: []plan.Kind{plan.Partition}}
+				s := search.Search{Options: options.Options{For: 90 * time.Second}}
+				s.Kinds = []plan.Kind{plan.Partition, plan.PartitionLock}
 				report := searchWithTwoWorkers(t, build(t, o), s, copies.Config{})
 				want.verify(t, &report)
 			})

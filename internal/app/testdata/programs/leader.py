@@ -1,5 +1,6 @@
-"""A leader that issues an invoice every half minute. Usage: leader.py redis|postgres broken|fixed
+"""A leader that issues an invoice in each period. Usage: leader.py redis|postgres|queue broken|fixed
 
+With a queue, the period is shorter than the lease, and the leader only queues a job, which any worker may run.
 The broken leader steps down only if the server answers that the lease is gone. The fixed one also watches its clock.
 """
 
@@ -10,7 +11,7 @@ import time
 from collections.abc import Callable
 
 LEASE = 9
-PERIOD = 30
+PERIOD = 5 if sys.argv[1] == "queue" else 30
 ME = os.environ["HOLDFAST_WORKER"]
 CLAIM_KEY = """
 if (redis.call('GET', KEYS[1]) or ARGV[1]) ~= ARGV[1] then return 0 end
@@ -27,6 +28,20 @@ def use_redis() -> tuple[Claim, Issue]:
     db = redis.from_url(os.environ["REDIS_URL"], socket_timeout=None)
     token = os.urandom(16).hex()
     return lambda: db.eval(CLAIM_KEY, 1, "leader", token, LEASE) == 1, lambda n: print(f"invoice {n}", flush=True)
+
+
+def use_queue() -> tuple[Claim, Issue]:
+    import redis
+
+    db = redis.from_url(os.environ["REDIS_URL"], socket_timeout=None)
+    claim, issue = use_redis()
+
+    def run_jobs() -> None:
+        while job := db.blpop(["jobs"]):
+            issue(int(job[1]))
+
+    threading.Thread(target=run_jobs, daemon=True).start()
+    return claim, lambda n: db.rpush("jobs", n)
 
 
 def use_postgres() -> tuple[Claim, Issue]:
@@ -58,7 +73,7 @@ class Election(threading.Thread):
 
 
 def main(store: str, variant: str) -> None:
-    claim, issue = use_redis() if store == "redis" else use_postgres()
+    claim, issue = {"redis": use_redis, "postgres": use_postgres, "queue": use_queue}[store]()
     election = Election(claim)
     election.start()
     while True:
