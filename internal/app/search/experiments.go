@@ -55,10 +55,14 @@ func (c *confirmer) refute(o *outcome, j Job) (*outcome, error) {
 		return nil, nil
 	}
 	trial, err := c.executor.experiment(j)
+	if err != nil {
+		return nil, err
+	}
+	lacksDueWork, err := c.preventsDueWork(trial, o, j)
 	switch {
 	case err != nil:
 		return nil, err
-	case trial.provesNothing(), c.lacksWork(trial, o), preventsDueWork(trial, o):
+	case trial.provesNothing(), c.lacksWork(trial, o), lacksDueWork:
 		c.noteUntested(o)
 		return nil, nil
 	case !trial.IsBroken():
@@ -79,11 +83,25 @@ func (c *confirmer) lacksWork(trial, original *outcome) bool {
 	return !trial.facts.IsDamaged() || trial.facts.TotalWork() < original.facts.TotalWork()
 }
 
-// preventsDueWork reports whether the invariant may hold in an experiment only because no work has become due while the
-// database's clock was stopped.
-func preventsDueWork(trial, original *outcome) bool {
-	didNothing := trial.Unmatched || trial.facts.TotalWork() < min(original.facts.TotalWork(), 1)
-	return trial.Experiment.StopsDatabaseClock && didNothing
+// preventsDueWork reports whether the invariant may hold in an experiment only because some work has not become due
+// while the database's clock was stopped. The failing run may have repeated work, so if it has done more, a run without
+// the fault shows how much there is to do.
+func (c *confirmer) preventsDueWork(trial, original *outcome, j Job) (bool, error) {
+	work := trial.facts.TotalWork()
+	switch {
+	case !trial.Experiment.StopsDatabaseClock:
+		return false, nil
+	case trial.Unmatched, work < min(original.facts.TotalWork(), 1):
+		return true, nil
+	case trial.IsBroken(), work >= original.facts.TotalWork():
+		return false, nil
+	}
+	j.Experiment, _ = original.Experiment.With(trace.Experiment{Omitted: trace.AnyEffect})
+	control, err := c.executor.experiment(j)
+	if err != nil {
+		return false, err
+	}
+	return control.provesNothing() || work < control.facts.TotalWork(), nil
 }
 
 // clearMarker tests a marker whose expiry was necessary for a failure. Beside a real lock, such a key may only
