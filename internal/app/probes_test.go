@@ -2,10 +2,10 @@ package app_test
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/internal/app/options"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
@@ -29,12 +29,12 @@ func TestAProbeThatChangesDataIsFollowedByAnother(t *testing.T) {
 	for _, c := range []struct {
 		limit int
 		plan  string
-		want  []string
+		want  judge.Reason
 	}{
-		{4, crash, nil},
-		{4, crashWithProbes, nil},
-		{-1, crash, []string{"never-expires"}},
-		{-1, crashWithProbes, []string{"never-expires"}},
+		{4, crash, ""},
+		{4, crashWithProbes, ""},
+		{20, crash, search.CountedAttempts},
+		{20, crashWithProbes, search.CountedAttempts},
 	} {
 		only, err := plan.Parse(c.plan)
 		if err != nil {
@@ -42,11 +42,7 @@ func TestAProbeThatChangesDataIsFollowedByAnother(t *testing.T) {
 		}
 		a := nodeApp(countsRefusals(c.limit), node.counted, false)
 		findings, report := runSearch(t, a, search.Search{Only: &only, Options: options.Options{Workers: 2}})
-		var got []string
-		for _, f := range findings {
-			got = append(got, string(f.Cause()))
-		}
-		if !slices.Equal(got, c.want) || !hasVerdict(report) {
+		if len(findings) > 0 || report.Cases[0].Coverage.Unknown != c.want {
 			t.Errorf("a limit of %d in %s: %s", c.limit, c.plan, describeSearch(findings, report))
 		}
 	}

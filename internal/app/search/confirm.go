@@ -15,6 +15,9 @@ func (c *confirmer) consider(o *outcome) (err error) {
 		c.noteUndecided(o)
 		return nil
 	}
+	if c.doubtsProbes(o) {
+		return nil
+	}
 	if o.isLimit() || !c.found.covers(o.finding().Entry()) { // each run that a limit excuses may hide a bug
 		if o, err = c.test(o, Job{Plan: o.plan, Exact: !c.found.covers(o.finding().Entry())}); err != nil {
 			return err
@@ -113,7 +116,7 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 		}
 	}
 	f := o.finding()
-	if f == nil {
+	if f == nil || c.doubtsProbes(o) {
 		return nil, o, nil
 	}
 	if err := c.excuseByRefusal(f, o); err != nil {

@@ -107,6 +107,21 @@ func keepsWorkersOut(f *finding.Finding) bool {
 	return f.Cause() == causes.NeverExpires || f.Cause() == causes.NeverRecovers
 }
 
+// doubtsProbes reports whether a failing run shows only that workers are kept out, although a further probe might get
+// through. That rules out a pass.
+func (c *confirmer) doubtsProbes(o *outcome) bool {
+	if !keepsWorkersOut(o.finding()) {
+		return false
+	}
+	count := o.facts.CountOfLastProbe()
+	if count >= 0 {
+		request := format.Shorten(o.Events[count].Shown, format.RequestLength)
+		why := because(CountedAttempts, request, o.diagnosis.Cause.Title, c.program.Replay(&o.plan))
+		c.evidence.add(result{doubt: why.shownBy(o)})
+	}
+	return count >= 0
+}
+
 // probe runs the probes after a setback, unless a worker has been seen to recover from it.
 func (r *recovery) probe(b setback) (result, error) {
 	goal, err := r.lab.goal(b.plan)

@@ -1,0 +1,51 @@
+package facts
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-io/holdfast/core/lists"
+	"github.com/holdfast-io/holdfast/internal/app/trace"
+)
+
+// A program may count the workers that it turns away, and take a lock for abandoned after any number of them. A run has
+// room for only a few probes, so their failure proves nothing while such a count still rises.
+
+// learnChanges adds what the workers of a lone run change.
+func (f *Facts) learnChanges() {
+	for _, u := range lists.Filter(usesOf(f.Trace), Use.changesData) {
+		f.Profile.Habits.Changes[f.changeOf(u)] = true
+	}
+}
+
+func (u Use) changesData() bool { return u.Writes && (u.Access == nil || u.changesKey()) }
+
+// changeOf identifies a use in other runs. It has the object, because one script may change other keys when it refuses.
+func (f *Facts) changeOf(u Use) trace.Hash {
+	return trace.HashOf(fmt.Sprint(stepOf(&f.Events[u.Event]), " ", u.object().Key.Pattern))
+}
+
+// CountOfLastProbe returns a request with which the last probe may count the attempts, or -1. That is a write which a
+// lone worker does not make, and which builds on what earlier probes have written.
+func (f *Facts) CountOfLastProbe() int {
+	last := f.Workers + 1
+	for f.NextProbe(last) <= len(f.Exits) {
+		last = f.NextProbe(last)
+	}
+	uses := lists.Filter(f.Uses(), func(u Use) bool { return f.workerOf(u) >= last })
+	for _, u := range lists.Filter(uses, Use.changesData) {
+		isRead := slices.ContainsFunc(uses, func(r Use) bool { return r.Reads && r.object() == u.object() })
+		if !f.Profile.Habits.Changes[f.changeOf(u)] && (isRead || !f.isBlind(u)) {
+			return u.Event
+		}
+	}
+	return -1
+}
+
+// isBlind reports whether a write neither depends on the earlier data nor shows it, as with a log or a timestamp.
+func (f *Facts) isBlind(u Use) bool {
+	if u.Access != nil {
+		return !u.Verb.Has(trace.Increment | trace.Decrement | trace.Add | trace.Script)
+	}
+	return f.Events[u.Event].Does(trace.Add | trace.Overwrite)
+}
