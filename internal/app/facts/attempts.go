@@ -42,10 +42,10 @@ func (f *Facts) CountOfLastProbe() int {
 	return -1
 }
 
-// isBlind reports whether a write neither depends on the earlier data nor shows it, as with a log or a timestamp.
+// isBlind reports whether a write neither depends on the earlier data nor shows it, as with a log or a queue.
 func (f *Facts) isBlind(u Use) bool {
 	if u.Access != nil {
-		return !u.Verb.Has(trace.Increment | trace.Decrement | trace.Add | trace.Script)
+		return !u.Verb.Has(trace.Increment | trace.Decrement | trace.Script)
 	}
 	return f.Events[u.Event].Does(trace.Add | trace.Overwrite)
 }
