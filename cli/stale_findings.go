@@ -47,5 +47,6 @@ func (f *testFlags) removeStalePages(application string) error {
 }
 
 func isNamedAfter(name string, stored *finding.Stored) bool {
+	name, _, _ = strings.Cut(name, finding.NumberSeparator)
 	return strings.TrimPrefix(name, "suspect-") == stored.Violation.Cause
 }

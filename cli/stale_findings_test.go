@@ -19,7 +19,9 @@ func TestThePagesOfAFixedBugAreRemoved(t *testing.T) {
 	}
 	f := testFlags{out: t.TempDir()}
 	dir := f.pageDirectory("job")
-	for name, cause := range map[string]string{"race": "race", "stale-read": "stale-read", "my-copy": "race"} {
+	for name, cause := range map[string]string{
+		"race": "race", "stale-read": "stale-read", "stale-read_2": "stale-read", "my-copy": "race",
+	} {
 		put(t, filepath.Join(dir, name+".html"), page.String())
 		put(t, filepath.Join(dir, name+".json"),
 			`{"schema": "holdfast/finding/v1", "application": "job", "violation": {"cause": "`+cause+`"}}`)

@@ -167,7 +167,7 @@ func (r *Report) findingsOf(c *Case) []rating {
 		all = nil
 		for _, cause := range causes {
 			f := Finding{Lock: c.Run.Lock, Scenario: c.Run.Scenario, Check: cause.Check, Kind: cause.Kind}
-			f.Cause = cause.Found.Cause
+			f.Cause, f.Key = cause.Found.Cause, cause.Found.Key
 			all = append(all, rating{
 				Finding: f, Violation: cause.Found, Severity: cause.Severity(), occurrence: occurrence(cause, c),
 				extent: c.extent(cause),

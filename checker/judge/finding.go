@@ -23,6 +23,8 @@ type Finding struct {
 	// Cause is the cause of an application's finding. It identifies the finding in place of the kind, which depends
 	// on the run that shows the cause.
 	Cause string `json:"cause,omitempty"`
+	// Key is the pattern of the lock under which that cause occurs. An entry without one stands for any lock.
+	Key string `json:"key,omitempty"`
 	// Defect is set in an entry of a baseline that accepts a defect of a lock in [AnyScenario].
 	Defect AcceptedDefect `json:"defect,omitzero"`
 	// Note explains why the finding is accepted. It is not part of the identity.
@@ -56,7 +58,7 @@ func (f Finding) id() Finding { f.Note = ""; return f }
 func CompareFindings(a, b Finding) int {
 	return cmp.Or(cmp.Compare(a.Lock, b.Lock), cmp.Compare(a.Scenario, b.Scenario),
 		cmp.Compare(a.Check, b.Check), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Cause, b.Cause),
-		cmp.Compare(a.Defect.Title, b.Defect.Title))
+		cmp.Compare(a.Key, b.Key), cmp.Compare(a.Defect.Title, b.Defect.Title))
 }
 
 // Has reports whether list contains f, ignoring notes.
@@ -64,9 +66,12 @@ func Has(list []Finding, f Finding) bool {
 	return slices.ContainsFunc(list, func(o Finding) bool { return o.id() == f.id() })
 }
 
+// HasOtherKey reports whether two findings are known to occur under different locks of an application.
+func (f Finding) HasOtherKey(o Finding) bool { return f.Key != "" && o.Key != "" && f.Key != o.Key }
+
 // accepts reports whether an entry of a baseline stands for a finding.
 func (f Finding) accepts(found Finding) bool {
-	if f.Lock != found.Lock || f.Defect != found.Defect {
+	if f.Lock != found.Lock || f.Defect != found.Defect || f.HasOtherKey(found) {
 		return false
 	}
 	isSameBug := f.Cause == found.Cause && (f.Cause != "" || f.Kind == found.Kind)

@@ -252,8 +252,9 @@ func (r *Report) Acceptable() []Finding {
 	return out
 }
 
-// Narrowed returns the entries that replace an entry of the baseline. A migrated entry is replaced by one for each
-// finding that it has accepted, unless runs that were not made may show further ones.
+// Narrowed returns the entries that replace an entry of the baseline. An entry that is migrated, or that lacks the
+// key of its findings, is replaced by one for each finding that it has accepted, unless runs that were not made may
+// show further ones.
 func (r *Report) Narrowed(entry Finding) (entries []Finding) {
 	for _, f := range r.Findings {
 		if entry.accepts(f.Finding) {
@@ -265,7 +266,8 @@ func (r *Report) Narrowed(entry Finding) (entries []Finding) {
 	isPartial := unfinished > 0 || slices.ContainsFunc(r.Cases, func(c Case) bool {
 		return c.isPartialSearch() || c.Coverage != nil && !c.Coverage.isExhaustive()
 	})
-	if entry.Migration == nil || len(entries) == 0 || isPartial {
+	lacksKey := entry.Key == "" && slices.ContainsFunc(entries, func(f Finding) bool { return f.Key != "" })
+	if isExact := entry.Migration == nil && !lacksKey; isExact || len(entries) == 0 || isPartial {
 		return []Finding{entry}
 	}
 	return entries

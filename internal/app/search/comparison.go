@@ -32,7 +32,7 @@ func (d *driver) compareRuns(ctx context.Context, s Search, runner Runner) error
 	}
 	isDamage := func(f *finding.Finding) bool { return f.IsBug() && breaksInvariant(f) }
 	for _, f := range lists.Filter(second.found.list, isDamage) {
-		if !d.found.has(f.Cause()) {
+		if !d.found.hasEntry(f.Entry()) {
 			d.confirmer.add(f)
 		}
 	}

@@ -60,7 +60,8 @@ func (c *confirmer) prefer(smaller, current plan.Plan, f *finding.Finding) (plan
 	// Fewer requests at one replica are easier to tell apart, and may show a cause.
 	showsOtherBug := current.Shared && o.kind() != "" && o.finding().IsBug()
 	namesCause := isUndetermined(f.Cause()) && o.kind() == f.Kind()
-	if o.cause() == f.Cause() || namesCause || showsOtherBug {
+	isSame := o.diagnosis != nil && c.found.standsFor(f, o.finding().Entry())
+	if isSame || namesCause || showsOtherBug {
 		return smaller, nil
 	}
 	return current, nil
