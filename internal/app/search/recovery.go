@@ -158,16 +158,24 @@ func (r *recovery) runProbes(p plan.Plan) (result, error) {
 		return untested(RecoveryUnjudged), nil
 	}
 	probed := result{suspect: o}
-	if first, _ := o.facts.Shortfalls(); first == nil {
+	first, second := o.facts.Shortfalls()
+	if first == nil {
 		return probed, nil
+	}
+	leaveOpen := func(why reason) {
+		if second == nil { // a late recovery is no bug
+			probed.untested = append(probed.untested, why)
+		} else {
+			probed.doubt = because(UnprovenRecovery, why.text).shownBy(o)
+		}
 	}
 	expiry := o.facts.LateExpiry()
 	later := expiry.Truncate(time.Minute) + 2*time.Minute
 	switch {
 	case o.facts.ProbesUseRealClock():
-		probed.omit(RecoveryInRealTime, r.Replay(&p))
+		leaveOpen(because(RecoveryInRealTime, r.Replay(&p)))
 	case later > plan.MaxTime:
-		probed.omit(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), r.Replay(&p))
+		leaveOpen(because(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), r.Replay(&p)))
 	case expiry > 0:
 		p.Probe = later
 		return r.runProbes(p)
