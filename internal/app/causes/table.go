@@ -25,6 +25,7 @@ const (
 	WorkOutlastsLease ID = "work-outlasts-lease"
 	WriteWithoutLock  ID = "write-without-lock"
 	FailsInOverlap    ID = "fails-in-overlap"
+	NoCommonLock      ID = "no-common-lock"
 	Interrupted       ID = "interrupted"
 	Race              ID = "race"
 )
@@ -339,7 +340,7 @@ var table = []Cause{
 		rules: []rule{refines(Race, queuedBeforeCommit), refines(Interrupted, queuedBeforeCommit)},
 	},
 	{
-		ID: "no-common-lock", Severity: checks.Bug,
+		ID: NoCommonLock, Severity: checks.Bug,
 		Title: "workers change the same data without a common lock",
 		Fix:   "Make sure that this path takes a lock that all workers share." + notInMemory,
 		FixIn: map[Store]string{

@@ -1,6 +1,9 @@
 package search
 
 import (
+	"cmp"
+
+	"github.com/holdfast-io/holdfast/internal/app/causes"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
 	"github.com/holdfast-io/holdfast/internal/app/format"
 )
@@ -15,7 +18,7 @@ func (c *confirmer) consider(o *outcome) (err error) {
 		c.noteUndecided(o)
 		return nil
 	}
-	if c.doubtsProbes(o) {
+	if c.doubts(o) {
 		return nil
 	}
 	if o.isLimit() || !c.found.covers(o.finding().Entry()) { // each run that a limit excuses may hide a bug
@@ -24,6 +27,26 @@ func (c *confirmer) consider(o *outcome) (err error) {
 		}
 	}
 	return c.report(o.finding())
+}
+
+// doubts reports whether a correct program may fail in the same way as a run. That rules out a pass.
+func (c *confirmer) doubts(o *outcome) bool {
+	why := cmp.Or(c.whyMayRecover(o), c.whyMayBeLease(o))
+	if why.isSet() {
+		c.evidence.add(result{doubt: why.shownBy(o)})
+	}
+	return why.isSet()
+}
+
+// whyMayBeLease returns a reason if a race without any known lock has needed a delay that would end the lease of an
+// unrecognized one. A real race also shows with the shorter delays of other runs.
+func (c *confirmer) whyMayBeLease(o *outcome) reason {
+	fault, lease := o.LastFault(), c.program.profile.ShortestTime
+	isUnlockedRace := (o.cause() == causes.Race || o.cause() == causes.NoCommonLock) && len(o.facts.Holds) == 0
+	if !isUnlockedRace || lease == 0 || fault.For < lease || c.program.Fenced {
+		return reason{}
+	}
+	return because(PossibleLease, format.Seconds(fault.For), format.Seconds(lease), c.program.Replay(&o.plan))
 }
 
 // report confirms a finding and adds it, unless its cause is known.
@@ -116,7 +139,7 @@ func (c *confirmer) runForReport(j Job, tested *finding.Finding) (*finding.Findi
 		}
 	}
 	f := o.finding()
-	if f == nil || c.doubtsProbes(o) {
+	if f == nil || c.doubts(o) {
 		return nil, o, nil
 	}
 	if err := c.excuseByRefusal(f, o); err != nil {

@@ -107,19 +107,18 @@ func keepsWorkersOut(f *finding.Finding) bool {
 	return f.Cause() == causes.NeverExpires || f.Cause() == causes.NeverRecovers
 }
 
-// doubtsProbes reports whether a failing run shows only that workers are kept out, although a further probe might get
-// through. That rules out a pass.
-func (c *confirmer) doubtsProbes(o *outcome) bool {
+// whyMayRecover returns a reason if a failing run shows only that workers are kept out, although a further probe might
+// get through.
+func (c *confirmer) whyMayRecover(o *outcome) reason {
 	if !keepsWorkersOut(o.finding()) {
-		return false
+		return reason{}
 	}
 	count := o.facts.CountOfLastProbe()
-	if count >= 0 {
-		request := format.Shorten(o.Events[count].Shown, format.RequestLength)
-		why := because(CountedAttempts, request, o.diagnosis.Cause.Title, c.program.Replay(&o.plan))
-		c.evidence.add(result{doubt: why.shownBy(o)})
+	if count < 0 {
+		return reason{}
 	}
-	return count >= 0
+	request := format.Shorten(o.Events[count].Shown, format.RequestLength)
+	return because(CountedAttempts, request, o.diagnosis.Cause.Title, c.program.Replay(&o.plan))
 }
 
 // probe runs the probes after a setback, unless a worker has been seen to recover from it.
