@@ -13,18 +13,47 @@ import (
 // IsLeadership reports whether a holder keeps renewing the lock for as long as it runs.
 func (l Lock) IsLeadership() bool { return l.Renewed && !l.EndsEarly }
 
-// learnLed adds which work a run without faults leaves to a leader.
-func (p *Profile) learnLed(t *trace.Trace) {
+// learnLed derives from all runs without faults which work is left to a leader.
+func (p *Profile) learnLed(runs []*trace.Trace) {
+	clear(p.Led)
 	if !p.anyLock(Lock.IsLeadership) {
 		return
 	}
-	f := findStoredLocks(t, p)
-	leads := func(h *Hold) bool { return f.LockOf(h).IsLeadership() }
-	for i, e := range t.All() {
-		if isLed, isSeen := p.Led[e.Site]; f.IsWork(i) && (isLed || !isSeen) {
-			p.Led[e.Site] = slices.ContainsFunc(f.HeldAt(i), leads)
+	var all []*Facts
+	isOpen := map[trace.Hash]bool{}
+	for _, t := range runs {
+		f := Examine(t, p)
+		all = append(all, f)
+		for i, e := range t.All() {
+			isOpen[e.Site] = isOpen[e.Site] || !f.leadsAt(i)
 		}
 	}
+	for _, f := range all {
+		for i, e := range f.All() {
+			if f.IsWork(i) && !isOpen[e.Site] && !f.runsOpenJob(i, isOpen) {
+				p.Led[e.Site] = true
+			}
+		}
+	}
+}
+
+func (f *Facts) leadsAt(event int) bool {
+	return slices.ContainsFunc(f.HeldAt(event), func(h *Hold) bool { return f.LockOf(h).IsLeadership() })
+}
+
+// runsOpenJob reports whether an event belongs to a job, or is under a further lock, for which other workers than the
+// leader ask too. The leader may get all of those jobs, because it is the first to learn of them.
+func (f *Facts) runsOpenJob(event int, isOpen map[trace.Hash]bool) bool {
+	isOpenLock := func(h *Hold) bool { return !f.LockOf(h).IsLeadership() && isOpen[f.Events[h.Acquire].Site] }
+	if slices.ContainsFunc(f.HeldAt(event), isOpenLock) {
+		return true
+	}
+	take := f.Before(event).Find(func(e *trace.Event) bool { return e.Does(trace.Take) })
+	if take < 0 {
+		return false
+	}
+	e := &f.Events[take]
+	return isOpen[e.Site] && !e.Got(trace.False) && e.Answered <= f.Events[event].At
 }
 
 // IsWorkOfLeader reports whether an event is work that only a leader does, and that may break the invariant. A
@@ -41,8 +70,8 @@ func (f *Facts) IsWorkOfLeader(event int) bool {
 }
 
 func (p *Profile) leaderDoesCheckedWork() bool {
-	for site, isLed := range p.Led {
-		if isLed && p.Checked[site] {
+	for site := range p.Led {
+		if p.Checked[site] {
 			return true
 		}
 	}
