@@ -107,6 +107,20 @@ func keepsWorkersOut(f *finding.Finding) bool {
 	return f.Cause() == causes.NeverExpires || f.Cause() == causes.NeverRecovers
 }
 
+// whyMayRecover returns a reason if a failing run shows only that workers are kept out, although a further probe might
+// get through.
+func (c *confirmer) whyMayRecover(o *outcome) reason {
+	if !keepsWorkersOut(o.finding()) {
+		return reason{}
+	}
+	count := o.facts.CountOfLastProbe()
+	if count < 0 {
+		return reason{}
+	}
+	request := format.Shorten(o.Events[count].Shown, format.RequestLength)
+	return because(CountedAttempts, request, o.diagnosis.Cause.Title, c.program.Replay(&o.plan))
+}
+
 // probe runs the probes after a setback, unless a worker has been seen to recover from it.
 func (r *recovery) probe(b setback) (result, error) {
 	goal, err := r.lab.goal(b.plan)
@@ -143,16 +157,24 @@ func (r *recovery) runProbes(p plan.Plan) (result, error) {
 		return untested(RecoveryUnjudged), nil
 	}
 	probed := result{suspect: o}
-	if first, _ := o.facts.Shortfalls(); first == nil {
+	first, second := o.facts.Shortfalls()
+	if first == nil {
 		return probed, nil
+	}
+	leaveOpen := func(why reason) {
+		if second == nil { // a late recovery is no bug
+			probed.untested = append(probed.untested, why)
+		} else {
+			probed.doubt = because(UnprovenRecovery, why.text).shownBy(o)
+		}
 	}
 	expiry := o.facts.LateExpiry()
 	later := expiry.Truncate(time.Minute) + 2*time.Minute
 	switch {
 	case o.facts.ProbesUseRealClock():
-		probed.omit(RecoveryInRealTime, r.Replay(&p))
+		leaveOpen(because(RecoveryInRealTime, r.Replay(&p)))
 	case later > plan.MaxTime:
-		probed.omit(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), r.Replay(&p))
+		leaveOpen(because(RecoveryAfterExpiry, format.Seconds(expiry.Round(time.Hour)), r.Replay(&p)))
 	case expiry > 0:
 		p.Probe = later
 		return r.runProbes(p)
