@@ -9,14 +9,15 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/internal/archive"
-	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
+
+const oneRandomRun = "random-faults --nemesis slow --ttl 10s --time-limit 9s"
 
 func TestOnlyTheRunsThatHaveFailedAreRepeated(t *testing.T) {
 	for _, c := range []struct{ line, lastRun, want string }{
 		{"run SCENARIO --seeds 13", "brief/basic/sim-13", "12 of 13 runs are already done"},
-		{"run random-faults --nemesis slow --time-limit 9s --seeds 2", "random-faults/basic/sim-slow-9s-2", "1 of 2 runs"},
+		{"run " + oneRandomRun + " --seeds 2", "random-faults/basic/sim-ttl10s-slow-9s-2", "1 of 2 runs"},
 	} {
 		root := t.TempDir()
 		args, blocker := batchIn(t, root, c.line), filepath.Join(root, c.lastRun)
@@ -48,7 +49,7 @@ func TestAFullDiskEndsTheCommand(t *testing.T) {
 	}
 	for _, c := range []struct{ line, firstRun string }{
 		{"run SCENARIO --seeds 1000", "brief/basic/sim-1"},
-		{"run random-faults --nemesis slow --time-limit 9s --seeds 1000", "random-faults/basic/sim-slow-9s-1"},
+		{"run " + oneRandomRun + " --seeds 1000", "random-faults/basic/sim-ttl10s-slow-9s-1"},
 	} {
 		root := t.TempDir()
 		dir := filepath.Join(root, c.firstRun)
@@ -68,8 +69,7 @@ func TestAFullDiskEndsTheCommand(t *testing.T) {
 
 func TestAdaptersAreNotResumed(t *testing.T) {
 	job := archive.Job{Scenario: "random-faults", Lock: write(t, "mine.yaml", "command: mine\n"), TimeLimit: 1}
-	saved, err := resume(runs.Output{Root: t.TempDir()}, []archive.Job{job, job})
-	if saved != nil || err != nil {
-		t.Errorf("there is a checkpoint: %v", err)
+	if canResume(t.TempDir(), []archive.Job{job}) {
+		t.Error("there is a checkpoint")
 	}
 }

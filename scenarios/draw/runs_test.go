@@ -24,7 +24,8 @@ func TestRunsDivideTheTimeLimit(t *testing.T) {
 		// The command that replays a run gives its seed, its length and its TTL.
 		replay := test
 		replay.Seed, replay.TimeLimit, replay.TTL, replay.DrawsTTL = r.Seed, r.Length, r.TTL, false
-		if r.Round = 0; !slices.Equal(slices.Collect(Runs(replay)), []Run{r}) {
+		r.Round = 0
+		if !slices.Equal(slices.Collect(Runs(replay)), []Run{r}) {
 			t.Fatalf("%+v is replayed as %+v", r, slices.Collect(Runs(replay)))
 		}
 	}

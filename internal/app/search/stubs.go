@@ -58,7 +58,7 @@ func adviseOnDefaultAnswer(o *outcome) string {
 	if i < 0 || !lacksGuard(o) {
 		return ""
 	}
-	const advice = " %s got the default answer, 200 and {}. If the program reads that answer, set it with --stubs."
+	const advice = " %s got the default answer. If the program reads that answer, set it with --stubs."
 	return fmt.Sprintf(advice, o.Events[i].Shown)
 }
 

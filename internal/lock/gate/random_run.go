@@ -49,15 +49,17 @@ type soak struct {
 }
 
 const (
-	// A batch has so many runs for each core. On real servers a run takes seconds, and mostly waits.
-	simulatedBatch = 64
-	realBatch      = 16
+	// A simulated batch has runsPerCore runs for each core, up to largestBatch. On real servers a run takes seconds,
+	// and mostly waits.
+	runsPerCore  = 64
+	largestBatch = 256
+	realBatch    = 16
 	// saveEvery is the least time between two calls of [Gate.Save], apart from the last.
 	saveEvery = 3 * time.Second
 )
 
 func (g Gate) newSoak(jobs []Job) *soak {
-	s := &soak{Gate: g, jobs: jobs, tests: map[int]*TestProgress{}, saved: time.Now()}
+	s := &soak{Gate: g, jobs: jobs, tests: map[int]*TestProgress{}}
 	s.keeper = newKeeper(g.Runner.Root, jobs, g.Mode != judge.ModeRandom)
 	s.Runner.Pages = runs.PagesNever // most runs are deleted
 	for _, j := range jobs {
@@ -79,7 +81,7 @@ func (g Gate) newSoak(jobs []Job) *soak {
 
 // run executes the tests in turns, so that a budget or an interruption leaves each with a share of its runs.
 func (s *soak) run(ctx context.Context) {
-	size := simulatedBatch * runtime.GOMAXPROCS(0)
+	size := min(runsPerCore*runtime.GOMAXPROCS(0), largestBatch)
 	if cluster.World(s.Suite.World).Real() {
 		size = realBatch
 	}
@@ -146,7 +148,8 @@ func (s *soak) execute(ctx context.Context, batch []*Example) {
 		if run == nil {
 			continue
 		}
-		if e.Run = *run; run.Failure == judge.FailureInterrupted {
+		e.Run = *run
+		if run.Failure == judge.FailureInterrupted {
 			s.removeFiles(e)
 			continue
 		}

@@ -113,7 +113,8 @@ func withoutFeatures() (all []func(*scenarios.Scenario) *scenarios.Scenario) {
 	} {
 		all = append(all, func(s *scenarios.Scenario) *scenarios.Scenario {
 			plain := *s
-			if remove(&plain.Workload); reflect.DeepEqual(plain.Workload, s.Workload) {
+			remove(&plain.Workload)
+			if reflect.DeepEqual(plain.Workload, s.Workload) {
 				return nil
 			}
 			return &plain
