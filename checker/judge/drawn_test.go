@@ -90,6 +90,15 @@ func TestCoincidencesThatDrawnRunsHaveShown(t *testing.T) {
 			{when: {at: 0.242ttl}, cut: {from: c1, to: nodes, mode: reset}, for: 1.256ttl},
 			{when: {at: 1.03ttl, command: any, client: c2}, cut: {from: c2, to: nodes}, for: 0.065ttl}], `,
 		kind: checker.Stopped, key: checker.Broken,
+	}, {
+		name: "a later attempt is paused for just less than its validity", lock: "redlock+parallel", seed: 2,
+		ttl: 1500 * time.Millisecond,
+		scenario: `{clients: 2, topology: independent, nodes: {independent: 4}, length: 4.277ttl, workload: {hold: 0.6ttl,
+			think: 0.1ttl, retry: 0.03ttl, stagger: 0.01ttl, call-timeout: 4ttl, resource: guarded, strict: true}, nemesis: [
+			{when: {op: release, type: ok}, strike: {client: c1, node: n1, nth: 1, deed: delay-request, by: 0.09ttl}},
+			{when: {at: 0.582ttl}, error-reply: {node: [n1, n2, n3, n4], reply: READONLY No.}, for: 0.119ttl},
+			{when: {at: 1.989ttl, command: any, client: c1, nth: 17}, pause: {client: c1}, for: 0.988ttl}], `,
+		kind: checker.YesButUsedUp,
 	}} {
 		executor := runs.Executor{Find: catalogue.Find, Confirm: confirm.Suspicions}
 		job := archive.Job{Scenario: "case", Lock: c.lock, World: "sim", Seed: c.seed, TTL: c.ttl}
