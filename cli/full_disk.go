@@ -4,18 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 )
 
-var errDiskFull = errors.New("stopped, because the disk is full")
+var errDiskFull = errors.New("stopped, because the disk is full or limits the size of a file")
 
 // stopAtFullDisk cancels a command if a run could not be stored for lack of space, since no further run could be.
 // The error has come from a worker process, so only its text is left.
 func stopAtFullDisk(r judge.Run, stop context.CancelCauseFunc) {
-	if strings.Contains(r.Error, syscall.ENOSPC.Error()) || strings.Contains(r.Error, syscall.EDQUOT.Error()) {
+	isCause := func(errno syscall.Errno) bool { return strings.Contains(r.Error, errno.Error()) }
+	if slices.ContainsFunc([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.EFBIG}, isCause) {
 		stop(errDiskFull)
 	}
 }

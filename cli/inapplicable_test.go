@@ -44,6 +44,7 @@ var lacking = map[applies.Condition]map[string]string{
 	applies.ItemBounds:   {applies.Item: "runs: [{scenarios: calm, %s}]"},
 	applies.Limits:       {"explore": "basic --within example --quick"},
 	applies.Pairs:        {"explore": "basic"},
+	applies.LongSearch:   {"test": "--quick -- true"},
 	applies.Foreign:      {"check": "stored"},
 	applies.Semaphore:    {"check": "stored"},
 	applies.LockRun:      {"report": "finding.json"},

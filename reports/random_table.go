@@ -86,8 +86,9 @@ func randomRows(r *soak.Report, columns []randomColumn) [][]string {
 	return rows
 }
 
-// randomLegend explains the groups of causes.
-const randomLegend = "late: a holder or its write came after the end of its lease. " +
+// randomLegend explains the columns whose names are not enough.
+const randomLegend = "no write: the lease ended, or the resource refused the token at the read or the write. " +
+	"late: a holder or its write came after the end of its lease. " +
 	"servers: data loss, a failover or a clock jump."
 
 // randomTable prints one line for each lock, below two lines of headings, and what the table shows.

@@ -18,7 +18,12 @@ func (l *Lock) LostUpdates() string {
 }
 
 // Linearizable returns a table's cell: whether the history of every run was linearizable.
-func (l *Lock) Linearizable() string { return cell(l.Linearizability, "yes", "no", "-") }
+func (l *Lock) Linearizable() string {
+	if l.Witness != nil { // the totals lack the run of a shrunk scenario
+		return "no"
+	}
+	return cell(l.Linearizability, "yes", "no", "-")
+}
 
 // FencingAudit returns a table's cell: whether tokens increased, and the resource accepted no stale one.
 func (l *Lock) FencingAudit() string {

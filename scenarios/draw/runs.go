@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/family"
+	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
@@ -83,7 +84,11 @@ func (t Test) ttl(r Run) time.Duration {
 
 func (t Test) isShort(seed uint64) bool {
 	s := t.Scenario
-	if hasTimeline := len(s.Nemesis) > 0 || len(s.Workload.Windows) > 0; hasTimeline {
+	hasTimeline := len(s.Nemesis) > 0 || len(s.Workload.Windows) > 0
+	// A test as a whole needs contention and a fault that meets a hold. Other requirements are for each run.
+	ofEachRun := s.Coverage
+	ofEachRun.Contention, ofEachRun.FaultOverlapsOp = false, false
+	if hasTimeline || ofEachRun != (history.Coverage{}) {
 		return false
 	}
 	hasLongRuns := slices.ContainsFunc(t.Families, func(f family.Family) bool { return slices.Contains(longFamilies, f) })

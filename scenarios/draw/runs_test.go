@@ -40,9 +40,10 @@ func TestWhichRunsAreLong(t *testing.T) {
 		families    []family.Family
 		short, long bool
 	}{
-		"a workload of its own": {"workload: {hold: 3s}", family.Random(), true, true},
-		"a written fault":       {"nemesis: [{when: {at: 20ttl}, crash: {client: c1}}]", family.Random(), false, true},
-		"only single messages":  {"source: none", []family.Family{family.Message}, true, false},
+		"a workload of its own":  {"workload: {hold: 3s}", family.Random(), true, true},
+		"a written fault":        {"nemesis: [{when: {at: 20ttl}, crash: {client: c1}}]", family.Random(), false, true},
+		"a coverage of each run": {"coverage: {acquires-before: 9}", family.Random(), false, true},
+		"only single messages":   {"source: none", []family.Family{family.Message}, true, false},
 	} {
 		test := Test{Scenario: parse(t, "length: 30ttl, "+c.keys), Families: c.families, TimeLimit: time.Hour, TTL: ttl}
 		has := map[bool]bool{}

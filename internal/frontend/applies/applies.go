@@ -35,6 +35,7 @@ const (
 	Scenarios    Condition = "does not apply to a search within bounds, which runs no scenarios"
 	FaultSearch  Condition = "is for the fault search, which Config.Scenarios and Config.Within replace"
 	BuiltInSuite Condition = "shortens the built-in suite and cannot be used with --config"
+	LongSearch   Condition = "is for the plans that --quick leaves out: remove one of them, or add --budget"
 
 	Within     Condition = "requires --within"
 	NotWithin  Condition = "does not apply to a search with --within"
@@ -87,6 +88,8 @@ var Table = []Row{
 	{"explore", "png", Limits},
 	{"explore", "budget", Pairs},
 	{"explore", "nodes", QuorumLock},
+
+	{"test", "faults orders", LongSearch},
 
 	{"check", "model permits strict-busy lenient-release lease", Foreign},
 	{"check", "permits", Semaphore},

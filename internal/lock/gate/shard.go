@@ -27,10 +27,10 @@ func ParseShard(s string) (Shard, error) {
 	a, err1 := strconv.Atoi(i)
 	n, err2 := strconv.Atoi(of)
 	switch {
-	case !ok || err1 != nil || err2 != nil:
+	case !ok || err1 != nil || err2 != nil || n < 1:
 		return Shard{}, fmt.Errorf("%q is not a shard: write 1/4 for the first of four", s)
 	case a < 1 || a > n:
-		return Shard{}, fmt.Errorf("%q is not a shard: the first of %d is 1/%d, and the last is %d/%d", s, max(n, 1), max(n, 1), max(n, 1), max(n, 1))
+		return Shard{}, fmt.Errorf("%q is not a shard: the first of %d is 1/%d, and the last is %d/%d", s, n, n, n, n)
 	case n > MaxShards:
 		return Shard{}, fmt.Errorf("%q: at most %d shards", s, MaxShards)
 	}
