@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/core/history"
 )
 
 // This file finds keys whose owner does not determine who holds the lock.
@@ -84,8 +86,9 @@ func (f *Facts) privateKeys() map[string]bool {
 		}
 		switch {
 		case k.several[p]:
-		case changed:
+		case changed && f.isOwnedAtAGrant(p):
 			shared = append(shared, p.Key)
+		case changed: // it only guards an attempt, and one client may have won every time
 		case first != "":
 			alone = append(alone, p.Key)
 		}
@@ -99,6 +102,20 @@ func (f *Facts) privateKeys() map[string]bool {
 		}
 	}
 	return keys
+}
+
+// isOwnedAtAGrant reports whether a key ever belongs to a client when that is told that it holds the lock.
+func (f *Facts) isOwnedAtAGrant(p Place) bool {
+	touches, owner := f.Keys.ByPlace[p], ""
+	for i, e := range f.History.Events {
+		for ; len(touches) > 0 && touches[0].Index <= i; touches = touches[1:] {
+			owner = OwnerOf(touches[0].Owner)
+		}
+		if op := e.Op; op != nil && op.F == history.Acquire && op.Type == history.OK && op.Client == owner {
+			return true
+		}
+	}
+	return false
 }
 
 // markers are keys of a mutex that are made only once, with a value that another acquire put on

@@ -99,6 +99,23 @@ func TestCoincidencesThatDrawnRunsHaveShown(t *testing.T) {
 			{when: {at: 0.582ttl}, error-reply: {node: [n1, n2, n3, n4], reply: READONLY No.}, for: 0.119ttl},
 			{when: {at: 1.989ttl, command: any, client: c1, nth: 17}, pause: {client: c1}, for: 0.988ttl}], `,
 		kind: checker.YesButUsedUp,
+	}, {
+		name: "a release wakes a thread whose acquire is then canceled", lock: "signal", seed: 9428918273, ttl: time.Second,
+		scenario: `{clients: 2, topology: replicated, length: 1.5s, final: {wait: 5ttl}, workload: {threads: 2,
+			impatient: [c1], patience: 0.05ttl, hold: 0.02ttl, retry: 0.03ttl, stagger: 0s, acquire-timeout: 0.1ttl,
+			resource: guarded}, nemesis: [{when: {op: write, type: invoke}, cancel: {client: caller}},
+			{when: {at: 0.17ttl, command: any, nth: 2}, cancel: {client: caller}},
+			{when: {at: 0.232ttl, op: acquire, type: ok, after: 0.259ttl}, cancel: {client: caller}},
+			{when: {at: 0.308ttl, command: any, nth: 1}, cancel: {client: caller}}], `,
+		kind: checker.Orphan,
+	}, {
+		name: "a permit is granted after the clock was set back", lock: "semaphore", seed: 1, ttl: time.Second,
+		scenario: `{clients: 4, length: 1.5s, final: {wait: 5ttl}, workload: {kind: permits, hold: 0.6ttl, think: 0.1ttl,
+			retry: 0.03ttl, stagger: 0.01ttl, resource: guarded, strict: true,
+			windows: [{from: 0.322ttl, to: 1.833ttl, hold: 2.2ttl}]}, nemesis: [
+			{when: {at: 0.336ttl, op: acquire, type: invoke}, clock: {node: [primary], jump: -0.3ttl}, for: 0.31ttl},
+			{when: {at: 0.627ttl}, clock: {node: [primary], jump: -0.3ttl}, for: 1.013ttl}], `,
+		kind: checker.ExpiredEarly,
 	}} {
 		executor := runs.Executor{Find: catalogue.Find, Confirm: confirm.Suspicions}
 		job := archive.Job{Scenario: "case", Lock: c.lock, World: "sim", Seed: c.seed, TTL: c.ttl}

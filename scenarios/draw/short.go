@@ -165,12 +165,18 @@ func (g *generator) aim(from milliTTLs) nemesis.Trigger {
 // lengthens the leases that were granted meanwhile, and an election takes seconds.
 const slowRecovery = 5
 
+// firstRetransmission is when TCP first repeats a dropped attempt to connect. Each further wait is twice as long, so
+// the next attempt can come this much later after a cut than the cut has lasted.
+const firstRetransmission = time.Second
+
 func (g *generator) allowForRecovery() {
-	movesClock := slices.ContainsFunc(g.run.Nemesis, func(s nemesis.Step) bool {
-		return family.Of(s.Fault.Kind()) == family.Clock
+	delaysRecovery := slices.ContainsFunc(g.run.Nemesis, func(s nemesis.Step) bool {
+		_, isCut := s.Fault.(nemesis.Cut)
+		delaysDial := isCut && s.For.Of(g.TTL)+firstRetransmission >= g.run.Final.Wait.Of(g.TTL)
+		return delaysDial || family.Of(s.Fault.Kind()) == family.Clock
 	})
 	bound := nemesis.TTLs(slowRecovery)
-	if (movesClock || !g.Topology.Simulated()) && g.run.Final.Wait.Of(g.TTL) < bound.Of(g.TTL) {
+	if (delaysRecovery || !g.Topology.Simulated()) && g.run.Final.Wait.Of(g.TTL) < bound.Of(g.TTL) {
 		g.run.Final.Wait = bound
 	}
 }

@@ -12,7 +12,7 @@ func TestABoundedSearchFindsTheBug(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lock, check, kind, cause string }{
 		{"release-without-owner-check", "exclusion", "broken", "client pause at worked"},
-		{"cleanup-on-cancelled-context", "liveness", "no-grant", "slow reply at EVAL in acquire"},
+		{"cleanup-on-cancelled-context", "orphans", "orphan", "slow reply at EVAL in acquire"},
 		{"setnx-then-pexpire", "liveness", "no-ttl-key", "client crash at SET in acquire"},
 		{"redlock-quorum-of-reachable", "exclusion", "broken", "cancelled context at SET in acquire"},
 		{"redislock", "orphans", "orphan", "slow reply at EVAL in acquire"},
