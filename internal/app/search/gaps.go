@@ -48,7 +48,7 @@ func (d *driver) noteGaps() {
 	if slices.ContainsFunc(d.found.list, d.found.counts) && !e.hasOmitted(BehindKnownBug) {
 		e.omit(SameCause)
 	}
-	if p.Faults < 2 || p.Quick && p.Deadline.IsZero() {
+	if p.Faults < 2 || p.Quick {
 		e.omit(SingleFaults)
 	}
 }
