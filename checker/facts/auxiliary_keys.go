@@ -104,7 +104,7 @@ func (f *Facts) privateKeys() map[string]bool {
 	return keys
 }
 
-// isOwnedAtAGrant reports whether a key ever belongs to a client when that is told that it holds the lock.
+// isOwnedAtAGrant reports whether a key ever belongs to a client at the moment when its acquire succeeds.
 func (f *Facts) isOwnedAtAGrant(p Place) bool {
 	touches, owner := f.Keys.ByPlace[p], ""
 	for i, e := range f.History.Events {

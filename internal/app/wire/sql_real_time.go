@@ -44,7 +44,7 @@ func (r *result) inspectRow(values func() []string) {
 		return
 	}
 	now := realNow()
-	if time.Since(now).Abs() <= 2*nearRealTime { // a virtual time cannot be told from a real one
+	if time.Since(now).Abs() <= 2*nearRealTime { // a virtual time would look like a real one
 		return
 	}
 	inLockTable := slices.ContainsFunc(r.query.tables, lockTable.MatchString)
