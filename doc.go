@@ -14,7 +14,8 @@
 //
 // Each scenario is a subtest, so -run selects one, and -short makes the test quick. The runs execute
 // in worker processes (this test binary, started again for this test), so that a lock that
-// panics costs one run. With -artifacts, a failing run leaves its history and an HTML report.
+// panics costs one run. A lock that one process cannot simulate gets a process for each client.
+// With -artifacts, a failing run leaves its history and an HTML report.
 //
 // Package [github.com/holdfast-io/holdfast/cli] builds a command line for the same [Config],
 // which adds real servers, shards and reports for CI. The manual is at

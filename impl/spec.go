@@ -58,8 +58,11 @@ type Spec struct {
 	// program, which takes time to start.
 	File string
 	// Prepare starts those programs, before virtual time begins, for a simulated run that will
-	// construct the given number of locks. It is nil for other locks.
+	// construct the given number of locks. It is nil for a lock that cannot run as a separate program.
 	Prepare func(ctx context.Context, locks int) error `json:"-"`
+	// NeedsProcesses is why each simulated client of a Go lock must be a separate program. If it is empty, they
+	// are that only in the runs that cannot do without.
+	NeedsProcesses string
 	// Package is the package that implements the lock, for when New is only a wrapper around its
 	// constructor.
 	Package string
@@ -141,6 +144,9 @@ type Spec struct {
 	// the time of day to a server. It is empty if no such command was seen.
 	SendsClock string
 
+	// SkewsInProcess means that such a lock runs as a separate program whenever a client's clock jumps.
+	SkewsInProcess bool
+
 	// Sessions means that the lock queries its connection IDs, typically to use them as owner
 	// identities.
 	Sessions bool
@@ -172,6 +178,12 @@ type Spec struct {
 
 // Simulated reports whether the simulator can run the lock.
 func (s Spec) Simulated() bool { return s.Store == "" && !s.NeedsServers }
+
+// CanUseProcesses reports whether it is a Go lock whose simulated clients can be separate programs.
+func (s Spec) CanUseProcesses() bool { return s.File == "" && s.Prepare != nil }
+
+// SeesClockJumps reports whether a jump of a client's clock can affect the lock.
+func (s Spec) SeesClockJumps() bool { return s.WallClock || s.SkewsInProcess }
 
 // Promises are the claims of a lock's author, each in a word or two.
 type Promises struct {

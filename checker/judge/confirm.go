@@ -107,7 +107,7 @@ func Recall(now, stored Run) Run {
 	now.About, now.Expected = stored.About, stored.Expected
 	now.Error, now.Failure = cmp.Or(stored.Error, now.Error), stored.Failure
 	now.Triggers, now.Refusal = stored.Triggers, stored.Refusal
-	now.Leaks, now.StoodStill = stored.Leaks, stored.StoodStill
+	now.Leaks, now.StoodStill, now.Processes = stored.Leaks, stored.StoodStill, stored.Processes
 	now.Checks = slices.Clone(now.Checks)
 	for i, r := range now.Checks {
 		if old, ok := resultOf(stored, r.Name); ok && len(r.Violations) > 0 {

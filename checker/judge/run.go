@@ -52,6 +52,8 @@ type Run struct {
 	// StoodStill reports that the simulator abandoned the run because virtual time could not
 	// advance. Its goroutines remain in the process, so the process must not be reused.
 	StoodStill bool `json:"stood_still,omitempty"`
+	// Processes is why each simulated client of a Go lock was a process, if it was.
+	Processes string `json:"processes,omitempty"`
 	// Leaks are goroutines or connections that the lock left behind.
 	Leaks []string `json:"leaks,omitempty"`
 	// Repeat is the command that reproduces the run.

@@ -22,6 +22,24 @@ type Host struct {
 	// which is called whenever the client writes to a node. The program passes the call stack of
 	// the client's latest writes to report.
 	Stacks func(wrote func()) (report func(stack []string))
+	// HasProcesses is set in a run in which a Go lock must build its objects in processes of their own.
+	HasProcesses bool
+	// Adopt makes the run responsible for such a process.
+	Adopt func(Child)
+}
+
+// Child is the process of a Go lock's object. It outlives the object, so that the run can examine it at its end.
+type Child interface {
+	// Stuck returns the stacks of the goroutines that are in the lock's code.
+	Stuck() string
+	// Leak describes goroutines that the closed lock has left behind, or returns "".
+	Leak() string
+	Kill()
+}
+
+// OutsideRun returns the host of a program that is started in virtual time before any run. Its calls return any error.
+func OutsideRun() *Host {
+	return &Host{Step: func() {}, Slot: func() int64 { return 999 }, Busy: func() {}, Lost: func(error) {}}
 }
 
 // Virtual reports whether the world runs in virtual time.

@@ -23,8 +23,8 @@ var (
 // locks are several times that. The standard library is left out: it changes with the toolchain.
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
-	light(t, ".", 157, 14, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 253, 26, containerModules)
+	light(t, ".", 160, 14, slices.Concat(plotModules, containerModules))
+	light(t, "./cli", 254, 26, containerModules)
 }
 
 // A team that tests its own lock on real servers has no use for the locks of others.

@@ -71,9 +71,18 @@ const OwnWord = "holdfast:"
 //	a line with OwnWord         nil: an error in holdfast
 //	none of these               ErrLockExits: holdfast calls os.Exit only at the end of main
 func Process(state *os.ProcessState, stderr string) error {
-	switch {
-	case state == nil || !state.Exited():
+	if state == nil || !state.Exited() {
 		return nil
+	}
+	return Exit(state.ExitCode(), stderr)
+}
+
+// Exit is [Process] for a process that has exited with a status.
+func Exit(status int, stderr string) error {
+	if report := end.FindStringIndex(stderr); report != nil {
+		stderr = stderr[report[0]:]
+	}
+	switch {
 	case strings.HasPrefix(stderr, dataRace):
 		return fmt.Errorf("%w\n%s", ErrRace, stderr)
 	case crossedBubble.MatchString(stderr):
@@ -83,7 +92,7 @@ func Process(state *os.ProcessState, stderr string) error {
 	case firstGoroutine(stderr) != "" || hasOwnError(stderr):
 		return nil
 	}
-	return fmt.Errorf("%w with exit status %d\n%s", ErrLockExits, state.ExitCode(), stderr)
+	return fmt.Errorf("%w with exit status %d\n%s", ErrLockExits, status, stderr)
 }
 
 func hasOwnError(stderr string) bool {
@@ -149,8 +158,8 @@ func OfLastRun(dump string) string {
 // Called reports whether the workload has called the lock on this goroutine, as opposed to the
 // lock having started it.
 func Called(stack string) bool {
-	return slices.ContainsFunc(framesOf(stack), func(f frame) bool { return !f.creator && f.in(workloadPackage) }) &&
-		slices.ContainsFunc(framesOf(stack), frame.isLocks)
+	isCaller := func(f frame) bool { return !f.creator && (f.in(workloadPackage) || f.in(hostedPackage)) }
+	return slices.ContainsFunc(framesOf(stack), isCaller) && slices.ContainsFunc(framesOf(stack), frame.isLocks)
 }
 
 // Frames returns the calls of a stack that belong to a lock or to its libraries, and the function
@@ -171,6 +180,29 @@ func Own(stack string) bool { return slices.ContainsFunc(framesOf(stack), frame.
 // InLibrary reports whether a goroutine is in the client library.
 func InLibrary(stack string) bool {
 	return slices.ContainsFunc(framesOf(stack), func(f frame) bool { return f.owner() == library })
+}
+
+// Brief reduces each stack of a dump to its state and the calls in the lock's code, without their arguments.
+func Brief(dump string) string {
+	var all []string
+	for g := range strings.SplitSeq(dump, "\n\n") {
+		head, _, _ := strings.Cut(g, "\n")
+		_, state, hasState := strings.Cut(head, " [")
+		if !hasState {
+			continue
+		}
+		state, _, _ = strings.Cut(strings.TrimSuffix(state, "]:"), ",") // without how long it has waited
+		text := "goroutine [" + state + "]:"
+		for _, f := range framesOf(g) {
+			if f.isLocks() && !f.creator {
+				text += "\n" + f.function[:max(0, strings.LastIndex(f.function, "("))] + "\n\t" + f.file
+			}
+		}
+		if !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return strings.Join(all, "\n\n")
 }
 
 // Stuck returns the stacks in the lock's code that keep virtual time from advancing or, with

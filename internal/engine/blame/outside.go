@@ -17,18 +17,21 @@ var ErrOutside = errors.New("the simulation cannot continue")
 var crossedBubble = regexp.MustCompile(`(?m)^fatal error: .*synctest.* bubble`)
 
 // WaitsOutside returns an error if a goroutine dump shows the lock waiting on a channel created
-// outside its bubble. Such a wait is not durable, so it stops virtual time.
-func WaitsOutside(dump string) error {
+// outside its bubble. Such a wait is not durable, so it stops virtual time. line is where it waits.
+func WaitsOutside(dump string) (line string, err error) {
 	for g := range strings.SplitSeq(dump, "\n\n") {
 		head, _, _ := strings.Cut(g, "\n")
 		_, state, _ := strings.Cut(head, "[")
 		state, bubble, _ := strings.Cut(state, ",")
 		if (state == "select" || state == "chan receive" || state == "chan send") && strings.Contains(bubble, "synctest bubble") && Lock(g) {
-			return fmt.Errorf("%w: %s waits on a channel that was created outside the run: create it in New, or derive it from env.Context, or test on real servers (Config.Servers)\n%s", ErrOutside, Line(g), g)
+			return Line(g), fmt.Errorf("%w: %s waits on a channel that was created outside the run: create it in New, or derive it from env.Context\n%s", ErrOutside, Line(g), g)
 		}
 	}
-	return nil
+	return "", nil
 }
+
+// SharedGoroutine is part of the error of [UsedOutside].
+const SharedGoroutine = "uses a channel or a timer of the run in a goroutine that was started outside it"
 
 // UsedOutside returns the error for a process that crashed because a goroutine outside a bubble used
 // one of the bubble's objects. Its argument is the process's stderr.
@@ -36,8 +39,8 @@ func UsedOutside(stderr string) error {
 	if at := strings.Index(stderr, "fatal error: "); at > 0 {
 		stderr = stderr[at:]
 	}
-	return fmt.Errorf("%w: %s uses a channel or a timer of the run in a goroutine that was started outside it: start the goroutine in New, or test on real servers (Config.Servers)\n%s",
-		ErrOutside, Line(firstGoroutine(stderr)), stderr)
+	return fmt.Errorf("%w: %s %s: start the goroutine in New, or set HOLDFAST_PROCESSES=1\n%s",
+		ErrOutside, Line(firstGoroutine(stderr)), SharedGoroutine, stderr)
 }
 
 // OwnLine is like [Line], but skips the Redis client libraries. It returns "" if there is no such position.

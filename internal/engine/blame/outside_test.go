@@ -89,7 +89,7 @@ func TestWaitsOutside(t *testing.T) {
 		{"outside itself", "goroutine 7 [select]:", lock, ""},
 		{"the harness's", "goroutine 7 [select, synctest bubble 3]:", desk, ""},
 	} {
-		err := WaitsOutside("goroutine 1 [running]:\nmain.main()\n\t/src/main.go:1\n\n" + c.head + "\n" + c.frames)
+		_, err := WaitsOutside("goroutine 1 [running]:\nmain.main()\n\t/src/main.go:1\n\n" + c.head + "\n" + c.frames)
 		if got := err != nil; got != (c.want != "") || got && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.name, err, c.want)
 		}

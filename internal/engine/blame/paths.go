@@ -17,6 +17,8 @@ const (
 const (
 	// libraryDir is the prefix of the Redis client libraries.
 	libraryDir = "github.com/redis/"
+	// grpcDir has the transport of etcd's client.
+	grpcDir = "google.golang.org/grpc"
 	// goRedis is the import path of go-redis since v9, and goRedisV8 is the earlier one.
 	goRedis, goRedisV8 = libraryDir + "go-redis", "github.com/go-redis/redis"
 )
@@ -26,7 +28,9 @@ const (
 	harnessDir = Module + "internal/lock/harness"
 	// The workload calls a lock's methods, and the simulator its constructor and Close.
 	workloadPackage, simulatorPackage = harnessDir + "/play", harnessDir + "/simulator"
-	simPackage, clusterPackage        = Module + "internal/world/sim", Module + "core/cluster"
+	// In a client's own process, one package makes all of those calls.
+	hostedPackage              = Module + "internal/lock/hosted"
+	simPackage, clusterPackage = Module + "internal/world/sim", Module + "core/cluster"
 )
 
 // lockCode is where this module has locks: the built-in ones, the constructors of their variants, and the locks that
@@ -46,6 +50,19 @@ var transportCode = []string{
 	goRedis, "runtime", "bufio", clusterPackage, simPackage, harnessDir, Module + "internal/world/redis/redisclient",
 }
 
+// selectors are the Redis clients that choose among ready channels, which no seed controls.
+var selectors = []string{libraryDir + "rueidis", "github.com/valkey-io/valkey-go"}
+
+// multiplexers are the clients whose callers wait for another goroutine, which reads all replies. Their subpackages may
+// have locks.
+var multiplexers = append([]string{
+	goRedisV8 + "/v8", "github.com/mediocregopher/radix/v3", "github.com/mediocregopher/radix/v4",
+	grpcDir + "/internal/transport", "github.com/go-zookeeper/zk",
+}, selectors...)
+
+// storeClients keep goroutines for their connections, also in their subpackages.
+var storeClients = []string{grpcDir, "github.com/jackc"}
+
 // workerCallers are holdfast's packages that may be on the stack of an application's worker.
 var workerCallers = []string{Module + "internal/app/runner", Module + "internal/app", Repository}
 
@@ -61,7 +78,7 @@ func IsWorkerCaller(function string) bool {
 
 // IsLockCaller reports whether a package is among those that call a lock.
 func IsLockCaller(pkg string) bool {
-	return within(pkg, workloadPackage) || within(pkg, simulatorPackage)
+	return within(pkg, workloadPackage) || within(pkg, simulatorPackage) || within(pkg, hostedPackage)
 }
 
 // IsBuiltinLock reports whether a package is below the directory of the built-in locks.

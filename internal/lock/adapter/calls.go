@@ -10,15 +10,12 @@ import (
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/adapter/protocol"
+	"github.com/holdfast-io/holdfast/internal/world/virtual"
 )
 
 // mainThread is the thread that reads the adapter's input. It makes every call unless the lock
 // file declares threads or cancel.
 const mainThread = 0
-
-// threadGap separates the instants at which a client's threads see their answers. An adapter may
-// write several at once, and goroutines that wake in the same instant run in no particular order.
-const threadGap = 10 * time.Nanosecond
 
 func (f *File) usesThreads() bool { return f.Threads || f.Cancel }
 
@@ -128,8 +125,8 @@ type reply struct {
 func (l *lock) await(c *pendingCall) reply {
 	select {
 	case a := <-c.answer:
-		if c.Thread > 1 && l.host.Virtual() {
-			time.Sleep(time.Duration(c.Thread-1) * threadGap)
+		if l.host.Virtual() {
+			virtual.AwaitTurn(c.Thread - 1)
 		}
 		return reply{Answer: a}
 	case <-l.over:

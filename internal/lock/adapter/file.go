@@ -75,8 +75,6 @@ type File struct {
 	Said func(client, line string) `yaml:"-"`
 
 	name, path, dir string
-	// isHosted is set for a lock of [Hosted], which has no file.
-	isHosted bool
 	// isLauncher is [virtual.Program.IsLauncher]; see [File.Original].
 	isLauncher bool
 	// inContainers is true if all its adapters get the same process ID; see [File.tokenIsProcessID].

@@ -11,10 +11,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/virtual"
 )
 
-// CopiesVariable names an environment variable. If it is "off", adapters are restarted for every
-// run instead of being copied. The histories are the same.
-const CopiesVariable = "HOLDFAST_COPIES"
-
 // originals are the started adapters of one lock, one for each client: copies of the same one
 // would draw the same tokens from generators that were seeded at its start.
 type originals struct {

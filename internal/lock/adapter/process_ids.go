@@ -25,7 +25,7 @@ import (
 // tokenIsProcessID acquires the lock in a copy of an original, and reports whether all that it stores as a token is its
 // process ID. Any failure is left to the runs. An original that cannot be copied is spent afterwards.
 func (f *File) tokenIsProcessID(ctx context.Context, o *virtual.Original) bool {
-	if f.isHosted || f.Store != "" || f.Topology != "" {
+	if f.Store != "" || f.Topology != "" {
 		return false
 	}
 	id := strconv.Itoa(o.ProcessID())
@@ -78,10 +78,7 @@ func (f *File) acquireOnce(ctx context.Context, o *virtual.Original, config sim.
 
 // lockOutsideRun returns a lock for a client of a world in which an original starts or is examined.
 func (f *File) lockOutsideRun(client string) *lock {
-	return f.newLock(impl.Env{Client: client, Name: f.LockName(warmUpName), TTL: warmUpTTL}, &cluster.Host{
-		Step: func() {}, Slot: func() int64 { return 999 }, Busy: func() {},
-		Lost: func(error) {}, // the calls return any error
-	})
+	return f.newLock(impl.Env{Client: client, Name: f.LockName(warmUpName), TTL: warmUpTTL}, cluster.OutsideRun())
 }
 
 var (

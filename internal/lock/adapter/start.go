@@ -2,8 +2,6 @@ package adapter
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"fmt"
 	"net"
 	"path/filepath"
@@ -12,7 +10,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/lock/adapter/hosted"
 	"github.com/holdfast-io/holdfast/internal/world/relay"
 	"github.com/holdfast-io/holdfast/internal/world/virtual"
 )
@@ -29,9 +26,7 @@ func (l *lock) start() (addresses []string, greeted bool, err error) {
 		return addresses, false, err
 	}
 	program := l.inVirtualTime(nodes, runNetwork)
-	var seed [8]byte
-	_, _ = rand.Read(seed[:]) // documented never to fail
-	program.Seed = int64(binary.LittleEndian.Uint64(seed[:])>>1 | 1)
+	program.Seed = virtual.NewSeed()
 	if f := l.file; len(f.prepared) > 0 {
 		program.From, f.prepared = f.prepared[0], f.prepared[1:]
 	}
@@ -128,13 +123,9 @@ func (l *lock) inVirtualTime(nodes []impl.Node, networks ...int) virtual.Program
 		}
 		return nil, fmt.Errorf("no node has the address %s", addr)
 	}
-	program := virtual.Program{
+	return virtual.Program{
 		Args: l.file.arguments(), Dir: l.file.dir, Env: l.file.environmentFor(cluster.SimAddress(runNetwork + 1)),
 		Host: l.host, WallClock: l.env.WallClock, Slot: l.host.Slot(), Dial: dial, Line: l.handleLine, Ended: l.abort,
 		Redact: l.file.secrets.Redact, IsLauncher: l.file.isLauncher,
 	}
-	if l.file.isHosted {
-		program.Env, program.OnlyEnv = hosted.Environment(), true
-	}
-	return program
 }

@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/adapter/protocol"
+	"github.com/holdfast-io/holdfast/internal/lock/optional"
 	"github.com/holdfast-io/holdfast/internal/world/sim"
 	"github.com/holdfast-io/holdfast/internal/world/virtual"
 )
@@ -46,7 +45,7 @@ func (f *File) Original(ctx context.Context, nth int) (*virtual.Original, error)
 
 // MayBeLauncher reports whether only [File.Original] can find out how the command must be started.
 func (f *File) MayBeLauncher() bool {
-	return !f.isHosted && (&virtual.Program{Args: f.arguments(), Dir: f.dir}).IsGuest()
+	return (&virtual.Program{Args: f.arguments(), Dir: f.dir}).IsGuest()
 }
 
 func (f *File) warmOriginal(ctx context.Context, nth int) (o *virtual.Original, err error) {
@@ -116,7 +115,7 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 		}
 	}
 	time.Sleep(warmUpTTL) // let the adapter become idle
-	return p.Keep(epoch, !strings.EqualFold(os.Getenv(CopiesVariable), "off"))
+	return p.Keep(epoch, virtual.CopiesAreEnabled())
 }
 
 // warmUp exercises every call so that its code is loaded and compiled, and ignores the lock's answers.
@@ -132,7 +131,7 @@ func (l *lock) warmUp(addresses []string) error {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 2*warmUpTTL)
 		lease, err := l.acquire(ctx, verb)
-		if e, ok := lease.(impl.Extender); ok {
+		if e, ok := optional.As[impl.Extender](lease); ok {
 			_ = e.Extend(ctx)
 		}
 		if i == 0 {

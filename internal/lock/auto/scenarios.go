@@ -47,9 +47,9 @@ func lacksFeature(lock impl.Spec, scenario string) bool {
 	case "shared-lock-object", "threads-at-once":
 		return lock.OneCall
 	case "client-clock-ahead":
-		return !lock.WallClock
+		return !lock.SeesClockJumps()
 	case "client-clock-back": // without notification, a holder overruns even without a jump
-		return !lock.WallClock || !has(impl.AbilityLost) && !has(impl.AbilityUntil)
+		return !lock.SeesClockJumps() || !has(impl.AbilityLost) && !has(impl.AbilityUntil)
 	}
 	return false
 }

@@ -60,7 +60,7 @@ func callersOf(ctx context.Context, executor runs.Executor, s *scenarios.Scenari
 		return nil, fmt.Errorf("the replay did not finish: %w", cmp.Or(r.Err, errors.New(r.Skipped)))
 	}
 	o := &origins{during: callsDuring(want.Events), methods: map[string]callStack{}}
-	if lock.File != "" || lock.Prepare != nil { // it runs in a process of its own
+	if lock.File != "" {
 		o.senders, o.silent = reportedStacks(r.Stacks), "the adapter has reported no stack for this command."
 		o.stacks = o.senders
 	} else {
@@ -79,7 +79,11 @@ func callersOf(ctx context.Context, executor runs.Executor, s *scenarios.Scenari
 
 // addGoStacks adds the stacks and methods of a Go lock, whose constructor is in the repository own.
 func (o *origins) addGoStacks(r *play.Result, own string) {
-	o.senders = stacks(r.Callers, own)
+	if r.Processes == "" {
+		o.senders = stacks(r.Callers, own)
+	} else {
+		o.senders, r.Waiters = hostedStacks(r.Stacks, own), nil
+	}
 	o.stacks = maps.Clone(o.senders)
 	known := map[*runtime.Frame]callStack{} // most commands share a few waiters
 	for i, waiter := range r.Waiters {
@@ -113,6 +117,21 @@ func stacks(callers map[int][]uintptr, own string) map[int]callStack {
 			known[string(key)] = stack
 		}
 		if len(stack) > 0 {
+			all[i] = stack
+		}
+	}
+	return all
+}
+
+// hostedStacks is like [stacks] for what the processes of a Go lock have reported.
+func hostedStacks(reported map[int][]string, own string) map[int]callStack {
+	all := map[int]callStack{}
+	for i, whole := range reportedStacks(reported) {
+		var frames []runtime.Frame
+		for _, f := range whole {
+			frames = append(frames, runtime.Frame{Function: f.Func, File: f.File, Line: f.Line})
+		}
+		if stack := self().lockFrames(resolve(frames), own); len(stack) > 0 {
 			all[i] = stack
 		}
 	}

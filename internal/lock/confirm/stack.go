@@ -90,7 +90,8 @@ func (p program) lockFrames(calls []call, own string) callStack {
 		case !strings.Contains(repository, "."): // the standard library
 		case repository == blame.Repository && !blame.IsBuiltinLock(c.pkg):
 		case client == "":
-			if !strings.Contains(c.pkg+"/", "/internal/") {
+			// A goroutine that waits for a reply of go-redis may be looking for a push message.
+			if !strings.Contains(c.pkg+"/", "/internal/") && !strings.HasSuffix(c.pkg, "/push") {
 				client = c.pkg
 			}
 		case c.pkg != client && c.pkg == entry[repository]:

@@ -16,6 +16,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/engine/blame"
+	"github.com/holdfast-io/holdfast/internal/system/goroutines"
 )
 
 // watchRequests returns nodes whose connections pass what the lock sends to seen.
@@ -67,6 +68,9 @@ const clockRange = time.Hour
 func (o *Observer) noteRequest(b []byte) {
 	upper := bytes.ToUpper(b)
 	o.update(func(s *observation) {
+		if !o.hasSent {
+			o.hasSent, s.Selector = true, blame.Selector(goroutines.Current().Frames())
+		}
 		s.Sessions = s.Sessions || bytes.Contains(upper, []byte("\r\nCLIENT\r\n$2\r\nID\r\n")) // the owner is a connection
 		// After this, a time that the lock sends may be the server's.
 		o.askedTime = o.askedTime || bytes.Contains(upper, []byte("*1\r\n$4\r\nTIME\r\n"))

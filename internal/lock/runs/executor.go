@@ -86,10 +86,14 @@ func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job
 	if cluster.World(j.World).Real() {
 		return play.Config{}, fmt.Errorf("this program has only the simulator, and cannot run on %s", j.World)
 	}
-	return play.Config{
+	c := play.Config{
 		Scenario: s, Lock: lock, World: simulator.World{}, Seed: j.Seed, TTL: j.TTL,
 		Topology: cluster.Topology(j.Topology), Server: j.Server, Resource: j.Resource, WallLimit: j.WallLimit,
-	}, nil
+	}
+	if lock.Store != "" && simulator.WithStores != nil {
+		c = simulator.WithStores(c)
+	}
+	return c, nil
 }
 
 // fit returns a copy of a scenario as a job runs it.

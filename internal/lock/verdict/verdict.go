@@ -42,7 +42,7 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 		World: string(c.World.Name()), Topology: string(c.Topology), Seed: c.Seed, TTLNanos: int64(c.TTL),
 		Expected: c.Scenario.ExpectedOf(c.Lock.Name), Leaks: res.Leaks, StoodStill: res.StoodStill,
 		VirtualSeconds: res.Virtual.Seconds(), WallSeconds: res.Wall.Seconds(), Repeat: repeat,
-		Refusal: res.Refusal,
+		Refusal: res.Refusal, Processes: res.Processes,
 	}
 	switch {
 	case res.Skipped != "":

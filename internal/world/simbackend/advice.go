@@ -28,7 +28,7 @@ func TopologyAdvice(t cluster.Topology) string {
 	}
 	return "The nodes are plain Redis servers. If the client looks for a Sentinel or a Redis Cluster, " +
 		"add topology: sentinel or topology: cluster to the lock file, or set Config.Topology. " +
-		"For a lock on etcd, ZooKeeper or PostgreSQL, add store to the lock file, or set Config.Store and Config.Servers"
+		"For a lock on etcd, ZooKeeper or PostgreSQL, add store to the lock file, or set Config.Store"
 }
 
 // NeverReached begins the reason why a run is not judged if its lock has not got as far as a key.

@@ -28,6 +28,12 @@ var loaders = map[string][]string{
 // library builds the preload library on first use.
 var library = sync.OnceValues(findLibrary)
 
+// Available returns an error unless programs can run in virtual time on this machine.
+func Available() error {
+	_, err := library()
+	return err
+}
+
 func findLibrary() (preloadFiles, error) { return findBuild(programBuild) }
 
 // findBuild installs a library in the first usable cache directory, and returns its paths.

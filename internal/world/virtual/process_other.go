@@ -11,6 +11,9 @@ import (
 // Process is a running program. There is none on this platform.
 type Process struct{}
 
+// Available always fails on this platform.
+func Available() error { return errPlatform() }
+
 // Start always fails on this platform.
 func (p Program) Start() (*Process, error) {
 	return nil, errPlatform()

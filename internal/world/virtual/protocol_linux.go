@@ -105,7 +105,11 @@ func parseDescriptor(rights []byte) (int, error) {
 // exitError describes how the program exited, with the end of its standard error. It does not reap it.
 func (p *Process) exitError() error {
 	_, _ = p.flush()
-	return errors.New(describeExit(p.pid) + p.errTail.String())
+	status, signal := exitStatus(p.pid)
+	if signal != 0 {
+		status = -1
+	}
+	return &Exit{Status: status, Stderr: p.errTail.text(), text: describeExit(p.pid) + p.errTail.String()}
 }
 
 // describeExit waits for a child to exit, and describes how it did.

@@ -43,6 +43,13 @@ func (w *LastWords) Write(b []byte) (int, error) {
 
 // String returns the redacted text, as the continuation of a sentence on how the program ended.
 func (w *LastWords) String() string {
+	if text := w.text(); text != "" {
+		return "; its standard error:\n" + text
+	}
+	return ""
+}
+
+func (w *LastWords) text() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	redact := w.Redact
@@ -53,10 +60,7 @@ func (w *LastWords) String() string {
 	if w.truncated {
 		text = strings.ToValidUTF8(text[min(margin, len(text)):], "")
 	}
-	if text = strings.TrimSpace(jvmNotice.ReplaceAllString(text, "")); text != "" {
-		return "; its standard error:\n" + text
-	}
-	return ""
+	return strings.TrimSpace(jvmNotice.ReplaceAllString(text, ""))
 }
 
 // Mute describes a program that can no longer answer.

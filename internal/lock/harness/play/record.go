@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/core/files/secret"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/lock/optional"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -103,7 +104,7 @@ func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, er
 		return nil, err
 	}
 	h := &hold{lease: lease, lock: r, thread: r.thread, start: r.start, acq: acq, mode: mode}
-	if f, ok := lease.(impl.Fencer); ok {
+	if f, ok := optional.As[impl.Fencer](lease); ok {
 		fence := f.Fence()
 		h.fence = &fence
 	}
@@ -135,7 +136,7 @@ func (h *hold) note(f string) { h.thread.note(h.op(f, history.Note)) }
 
 // refreshValidity returns the lease's end of validity in nanoseconds of the run, or nil if it has none.
 func (h *hold) refreshValidity() *int64 {
-	v, ok := h.lease.(impl.Validity)
+	v, ok := optional.As[impl.Validity](h.lease)
 	if !ok {
 		return nil
 	}
@@ -172,7 +173,7 @@ func (h *hold) valid() bool {
 // askRenewal records the first renewal error. The workload ignores it, just as a logged error
 // would not stop a real holder.
 func (h *hold) askRenewal() {
-	s, ok := h.lease.(impl.SelfRenewing)
+	s, ok := optional.As[impl.SelfRenewing](h.lease)
 	if !ok || h.renewal {
 		return
 	}
@@ -186,7 +187,7 @@ func (h *hold) askRenewal() {
 
 // lost returns the lease's loss channel, or nil if it has none.
 func (h *hold) lost() <-chan struct{} {
-	if l, ok := h.lease.(impl.LossNotifier); ok {
+	if l, ok := optional.As[impl.LossNotifier](h.lease); ok {
 		return l.Lost()
 	}
 	return nil
@@ -194,9 +195,7 @@ func (h *hold) lost() <-chan struct{} {
 
 // extendable reports whether the lease has Extend or ExtendFor.
 func (h *hold) extendable() bool {
-	_, fixed := h.lease.(impl.Extender)
-	_, chosen := h.lease.(impl.ExtenderFor)
-	return fixed || chosen
+	return optional.Has[impl.Extender](h.lease) || optional.Has[impl.ExtenderFor](h.lease)
 }
 
 // extend extends the lease and reports whether that succeeded.
@@ -205,8 +204,8 @@ func (h *hold) extend(ctx context.Context, by scenarios.LockTTL) bool {
 	op.Deadline = deadlineOf(ctx, h.start)
 	h.thread.note(op)
 	var err error
-	fixed, hasFixed := h.lease.(impl.Extender)
-	if chosen, ok := h.lease.(impl.ExtenderFor); ok && (by.Given || !hasFixed) {
+	fixed, hasFixed := optional.As[impl.Extender](h.lease)
+	if chosen, ok := optional.As[impl.ExtenderFor](h.lease); ok && (by.Given || !hasFixed) {
 		err = chosen.ExtendFor(ctx, by.Of(h.lock.ttl))
 	} else {
 		err = fixed.Extend(ctx) // callers have checked extendable

@@ -63,14 +63,16 @@ func (v *watchdog) stopped(stacks func() string) *play.Result {
 	if !long && !atRest(all, own) {
 		return nil
 	}
-	if err := blame.WaitsOutside(own); err != nil {
-		return v.partialResult(err)
+	if line, err := blame.WaitsOutside(own); err != nil {
+		r := v.partialResult(err)
+		r.Obstacle = line + " waits on a channel that outlives a run"
+		return r
 	}
 	s := stallOf(own)
 	switch unknown, hang := s.diagnose(activityOf(events)); {
 	case unknown != "":
 		v.behindPubSub = s.behindPubSub()
-		return &play.Result{Skipped: unknown, StoodStill: true}
+		return &play.Result{Skipped: unknown, StoodStill: true, Obstacle: s.obstacle()}
 	case hang != nil && v.count > earlyPolls[0]:
 		return v.partialResult(hang)
 	}

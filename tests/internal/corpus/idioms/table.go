@@ -80,17 +80,6 @@ var tests = []known.Entry{
 		},
 	},
 	{
-		Name: "another store without real servers",
-		Test: func(t *testing.T) {
-			holdfast.TestWith(t, holdfast.Config{New: basic.New, Store: "etcd"})
-		},
-		Want: known.Want{
-			Fails:  true,
-			Prints: []string{"set Config.Servers to servers.Real()"},
-			Omits:  []string{"VIOLATION"},
-		},
-	},
-	{
 		Name: "a lease end that advances without a renewal",
 		Test: func(t *testing.T) {
 			holdfast.TestWith(t, holdfast.Config{Scenarios: []string{"pause-at-work"}, New: func(env holdfast.Env) (holdfast.Lock, error) {
@@ -226,11 +215,7 @@ var tests = []known.Entry{
 		Test: func(t *testing.T) {
 			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, New: BeforeAcquire(reference.New, func(context.Context, holdfast.Env) error { return waitOn(closing) })})
 		},
-		Want: known.Want{
-			Fails:  true,
-			Prints: []string{"locks.go:", "waits on a channel that was created outside the run: create it in New, or derive it from env.Context"},
-			Omits:  []string{"hang", "panic"},
-		},
+		Want: known.Want{Prints: []string{"because locks.go:", "waits on a channel that outlives a run"}},
 	},
 	{
 		Name: "a channel that the first run makes",
@@ -271,11 +256,7 @@ var tests = []known.Entry{
 				return nil
 			})})
 		},
-		Want: known.Want{
-			Fails:  true,
-			Prints: []string{"table.go:", "uses a channel or a timer of the run in a goroutine that was started outside it: start the goroutine in New"},
-			Omits:  []string{"lock panicked"},
-		},
+		Want: known.Want{Prints: []string{"because the lock has a goroutine or a channel that outlives a run"}},
 	},
 	{
 		Name: "t.Fatal in New",
@@ -398,7 +379,8 @@ var tests = []known.Entry{
 		},
 		Want: known.Want{
 			Fails:  true,
-			Prints: []string{"This run is not reproducible", "math/rand/v2"},
+			Prints: []string{"LIMIT  no renewal", "because its runs do not repeat otherwise"},
+			Omits:  []string{"not reproducible"},
 		},
 	},
 }

@@ -1,0 +1,3 @@
+ttl: 10s
+work: 5s
+pause: 8s
