@@ -104,7 +104,7 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // Is reports whether the target has the same code, so that an error matches its sentinel.
 func (e *Error) Is(target error) bool {
-	t, ok := target.(*Error)
+	t, ok := errors.AsType[*Error](target)
 	return ok && t.Code == e.Code
 }
 

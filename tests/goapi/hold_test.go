@@ -102,3 +102,15 @@ func TestACallbackLockPasses(t *testing.T) {
 		return holdfast.Hold(func(ctx context.Context, w work) error { return do(ctx, lock, w) }), nil
 	}})
 }
+
+func TestAnAnswerKeepsItsCause(t *testing.T) {
+	for _, err := range []error{holdfast.ErrNotHeld, holdfast.ErrNotHeld.With(io.EOF), impl.ErrNotHeld} {
+		isNotHeld := errors.Is(err, holdfast.ErrNotHeld) && errors.Is(err, impl.ErrNotHeld)
+		if !isNotHeld || errors.Is(err, holdfast.ErrNotObtained) || !impl.Classify(err).Definite {
+			t.Errorf("%v is not that definite answer", err)
+		}
+	}
+	if !errors.Is(holdfast.ErrNotHeld.With(io.EOF), io.EOF) {
+		t.Error("the cause is lost")
+	}
+}

@@ -64,7 +64,7 @@ func (l *guardedLock) Acquire(ctx context.Context) (holdfast.Lease, error) {
 	}
 	switch err := l.SetArgs(ctx, l.env.Name, token, expiry).Err(); {
 	case errors.Is(err, redis.Nil):
-		return nil, holdfast.ErrNotObtained.With("acquire", "", l.env.Name, nil)
+		return nil, holdfast.ErrNotObtained.With(err)
 	case err != nil:
 		return nil, err
 	}
