@@ -3,6 +3,8 @@
 package servers_test
 
 import (
+	"context"
+	"net"
 	"testing"
 
 	"github.com/holdfast-io/holdfast"
@@ -14,10 +16,22 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/process"
 )
 
+// byAddress connects as a library does that takes no dialer.
+func byAddress(env holdfast.Env) (holdfast.Lock, error) {
+	node := env.Nodes[0]
+	node.Dial = func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", node.Addr) }
+	env.Nodes = []holdfast.Node{node}
+	return postgres.New(env)
+}
+
 func TestOtherStoresRunInVirtualTime(t *testing.T) {
 	needs.Programs(t, "cc")
-	for _, c := range []holdfast.Config{{Store: "etcd", New: etcd.New, Renews: true}, {Store: "postgres", New: postgres.New}} {
-		t.Run(c.Store, func(t *testing.T) {
+	for name, c := range map[string]holdfast.Config{
+		"etcd":                {Store: "etcd", New: etcd.New, Renews: true},
+		"postgres":            {Store: "postgres", New: postgres.New},
+		"postgres by address": {Store: "postgres", New: byAddress},
+	} {
+		t.Run(name, func(t *testing.T) {
 			needs.Met(t, process.AvailableFor(cluster.Topology(c.Store)))
 			c.Scenarios, c.Seeds = []string{"holder-dies"}, 1
 			holdfast.TestWith(t, c)

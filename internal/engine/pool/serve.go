@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"syscall"
+	"time"
 )
 
 // Serve is the worker's side: it answers each request from in with one line on out, until in ends.
@@ -43,6 +44,9 @@ const (
 	responsesFD = 4
 )
 
+// orphanTimeout is how long a job may go on after the parent has gone. One that hangs would keep its worker for ever.
+const orphanTimeout = 10 * time.Second
+
 // Embedded tells the parent that this process is ready, and calls serve with the files of an
 // embedded worker. The context of serve is canceled when the parent closes the input or dies.
 func Embedded(ctx context.Context, serve func(ctx context.Context, in io.Reader, out io.Writer) error) error {
@@ -56,11 +60,20 @@ func Embedded(ctx context.Context, serve func(ctx context.Context, in io.Reader,
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	in, forward := io.Pipe()
+	served := make(chan struct{})
+	defer close(served)
 	go func() { // ends with the input
 		defer requests.Close()
 		_, err := io.Copy(forward, requests)
 		cancel()
 		_ = forward.CloseWithError(err) // it never fails
+		select {
+		case <-served:
+		case <-time.After(orphanTimeout):
+			if self, err := os.FindProcess(os.Getpid()); err == nil {
+				_ = self.Kill() // its servers and clients end with it
+			}
+		}
 	}()
 	return serve(ctx, in, responses)
 }

@@ -32,13 +32,14 @@ func install() bool {
 }
 
 func answer(listener seccomp.Listener) {
+	held := map[uint64]bool{}
 	for {
 		call, err := listener.Receive()
 		switch {
 		case errors.Is(err, unix.ENOENT), errors.Is(err, unix.EINTR): // a signal has interrupted either side
 		case err != nil:
 			panic("holdfast: receive from the filter of connections: " + err.Error())
-		case isOwnStream(call) && isSimulationConnecting():
+		case isOwnStream(call) && isSimulationConnecting(held):
 			select {
 			case blocked <- destination(call):
 			default: // the first one ends the simulation
@@ -60,13 +61,14 @@ func isOwnStream(call seccomp.Call) bool {
 }
 
 // isSimulationConnecting reports whether a goroutine in a bubble is in a call of connect. Go does not show which
-// goroutine a thread runs.
-func isSimulationConnecting() bool {
+// goroutine a thread runs. held has those whose calls are blocked for good, and gets this one.
+func isSimulationConnecting(held map[uint64]bool) bool {
 	isConnect := func(f runtime.Frame) bool {
 		return f.Function == "syscall.connect" || f.Function == "golang.org/x/sys/unix.connect"
 	}
-	for _, g := range goroutines.Live() {
-		if g.Bubble != "" && slices.ContainsFunc(g.Frames(), isConnect) {
+	for id, g := range goroutines.Live() {
+		if g.Bubble != "" && !held[id] && slices.ContainsFunc(g.Frames(), isConnect) {
+			held[id] = true
 			return true
 		}
 	}

@@ -12,9 +12,11 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/core/wait"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/impl/basic"
 	mutant "github.com/holdfast-io/holdfast/impl/mutants/reference"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
 )
 
 // BeforeAcquire returns the constructor of a lock that calls before at the start of each acquire.
@@ -120,6 +122,40 @@ func (b contextBound) Acquire(ctx context.Context) (holdfast.Lease, error) {
 		context.AfterFunc(ctx, func() { _ = lease.Release(context.WithoutCancel(ctx)) })
 	}
 	return lease, err
+}
+
+// renewingInContext renews its leases for as long as the context of Acquire lasts.
+type renewingInContext struct {
+	*scripted.Lock
+}
+
+func newRenewingInContext(env holdfast.Env) (holdfast.Lock, error) {
+	lock, err := scripted.New(scripted.SetNX, scripted.DeleteOwn)(env)
+	return renewingInContext{lock.(*scripted.Lock)}, err
+}
+
+func (l renewingInContext) Acquire(ctx context.Context) (holdfast.Lease, error) {
+	lease, err := l.Lock.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	renewing, stop := context.WithCancel(ctx)
+	go func() {
+		for wait.For(renewing, l.Env.TTL/3) == nil {
+			l.Client.PExpire(renewing, "lock:"+l.Env.Name, l.Env.TTL)
+		}
+	}()
+	return stoppingLease{lease, stop}, nil
+}
+
+type stoppingLease struct {
+	holdfast.Lease
+	stop func()
+}
+
+func (l stoppingLease) Release(ctx context.Context) error {
+	l.stop()
+	return l.Lease.Release(ctx)
 }
 
 // notifying is a lock whose leases report a loss when the context of Acquire ends.

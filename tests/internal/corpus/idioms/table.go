@@ -312,7 +312,7 @@ var tests = []known.Entry{
 		},
 		Want: known.Want{
 			Fails:  true,
-			Prints: []string{"the lease ended when Acquire returned, because the context passed to Acquire is canceled then", "env.Context"},
+			Prints: []string{"the lease ended when Acquire returned, or its renewal did, because the context passed to Acquire", "env.Context"},
 		},
 	},
 	{
@@ -325,8 +325,15 @@ var tests = []known.Entry{
 		},
 		Want: known.Want{
 			Fails:  true,
-			Prints: []string{"the lease ended when Acquire returned, because the context passed to Acquire is canceled then"},
+			Prints: []string{"the lease ended when Acquire returned, or its renewal did, because the context passed to Acquire"},
 		},
+	},
+	{
+		Name: "a renewer that ends with its context",
+		Test: func(t *testing.T) {
+			holdfast.TestWith(t, holdfast.Config{Scenarios: gentle, Renews: true, New: newRenewingInContext})
+		},
+		Want: known.Want{Fails: true, Prints: []string{"or its renewal did", "env.Context"}, Omits: []string{"BUG"}},
 	},
 	{
 		Name: "printing",
