@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"context"
+	"errors"
 	"sync"
 )
 
@@ -47,8 +48,8 @@ func (hold callbackLock) Acquire(caller context.Context) (Lease, error) {
 	left, granted := make(chan struct{}), make(chan Lease)
 	b := &block{leave: sync.OnceFunc(func() { close(left) }), lost: make(chan struct{}), done: make(chan struct{})}
 	work := func(held context.Context) error {
-		if !detach() { // the caller has given up, and ctx is canceled
-			return context.Cause(caller)
+		if !detach() {
+			return errors.New("holdfast.Hold: the caller has given up, or work has been called before")
 		}
 		if held.Done() == nil || held.Done() == ctx.Done() {
 			granted <- b
@@ -74,7 +75,7 @@ func (hold callbackLock) Acquire(caller context.Context) (Lease, error) {
 		return lease, nil
 	case <-b.done:
 		if b.err == nil {
-			return nil, ErrNotObtained
+			return nil, ErrNotObtained.With(errors.New("the function of holdfast.Hold has not called work"))
 		}
 		return nil, b.err
 	}

@@ -30,7 +30,8 @@ func TestHoldPassesOnTheAnswers(t *testing.T) {
 			hold: func(ctx context.Context, _ work) error { <-ctx.Done(); return ctx.Err() }, acquire: context.Canceled,
 		},
 		"a grant after that": {
-			hold: func(ctx context.Context, w work) error { <-ctx.Done(); return w(ctx) }, acquire: context.DeadlineExceeded,
+			hold:    func(ctx context.Context, w work) error { <-ctx.Done(); return errors.Join(w(ctx), ctx.Err()) },
+			acquire: context.Canceled,
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -14,7 +14,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast"
+	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/tests/internal/corpus/idioms"
 )
 
 // otherServerVariable has the address of a server that holdfast is not given.
@@ -84,6 +86,39 @@ func appsWithOwnConnections(address string) map[string]holdfast.App {
 		"named":      named,
 		"handler":    {Handler: handler, Requests: []func(context.Context, holdfast.AppEnv) error{request}},
 		"serverless": {Worker: func(context.Context, holdfast.AppEnv) error { return nil }},
+	}
+}
+
+func TestDatagramsOfALockAreNotSent(t *testing.T) {
+	if address := os.Getenv(otherServerVariable); address != "" {
+		report := func(context.Context, holdfast.Env) error {
+			c, err := net.Dial("udp", address)
+			if err == nil {
+				_, _ = c.Write([]byte("the lock's"))
+				err = c.Close()
+			}
+			return err
+		}
+		build := idioms.BeforeAcquire(reference.New, report)
+		holdfast.TestWith(t, holdfast.Config{New: build, Scenarios: []string{"calm"}, Seeds: 1})
+		return
+	}
+	server, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), otherServerVariable+"="+server.LocalAddr().String())
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	first := make([]byte, 16)
+	if _, err := server.WriteTo([]byte("last"), server.LocalAddr()); err != nil {
+		t.Fatal(err)
+	}
+	if n, _, err := server.ReadFrom(first); err != nil || string(first[:n]) != "last" {
+		t.Errorf("the first datagram is %q: %v", first[:n], err)
 	}
 }
 

@@ -35,9 +35,10 @@ type guardedLock struct {
 	env   holdfast.Env
 	flaws flaws
 	mu    sync.Mutex
+	turns int
 }
 
-type flaws struct{ byAddress, deletesBlindly, keepsMutex, panics, leaks, expiresByOwnClock bool }
+type flaws struct{ byAddress, deletesBlindly, keepsMutex, panics, leaks, spins, expiresByOwnClock bool }
 
 type guardedLease struct {
 	*guardedLock
@@ -67,6 +68,9 @@ func (l *guardedLock) Acquire(ctx context.Context) (holdfast.Lease, error) {
 		return nil, holdfast.ErrNotObtained.With(err)
 	case err != nil:
 		return nil, err
+	}
+	for l.flaws.spins {
+		l.turns++
 	}
 	if l.flaws.leaks {
 		go func() { select {} }()
@@ -108,6 +112,7 @@ var locksInProcesses = map[string]holdfast.Config{
 	"deadlock":     running(guarded(flaws{byAddress: true, keepsMutex: true}), "slow-work"),
 	"panic":        running(guarded(flaws{byAddress: true, panics: true}), "slow-work"),
 	"leak":         running(guarded(flaws{byAddress: true, leaks: true}), "calm"),
+	"spin":         running(guarded(flaws{byAddress: true, spins: true}), "calm"),
 	"own clock":    running(ownClock, "client-clock-back"),
 	"basic":        running(basic.New, "calm", "slow-work", "threads-at-once", "release-fails"),
 	"reference":    running(reference.New, "extend-too-late", "partition-holder", "kleppmann-fencing", "short-patience"),
@@ -138,6 +143,7 @@ func TestLockInProcesses(t *testing.T) {
 	if !ok {
 		needs.NotApplicable(t, "other tests run it")
 	}
+	t.TempDir() // which a client cannot remove
 	holdfast.TestWith(t, c)
 }
 
@@ -146,8 +152,12 @@ func testLock(t *testing.T, name string, environment []string, flags ...string) 
 	t.Helper()
 	needs.Programs(t, "cc")
 	cmd := exec.Command(os.Args[0], append([]string{"-test.run=^TestLockInProcesses$", "-test.short"}, flags...)...)
-	cmd.Env = slices.Concat(os.Environ(), []string{lockVariable + "=" + name}, environment)
+	temporary := t.TempDir()
+	cmd.Env = slices.Concat(os.Environ(), []string{lockVariable + "=" + name, "TMPDIR=" + temporary}, environment)
 	out, err := cmd.CombinedOutput()
+	if left, _ := os.ReadDir(temporary); len(left) > 0 {
+		t.Errorf("it has left %v", left)
+	}
 	return string(out), err == nil
 }
 
@@ -179,6 +189,7 @@ func TestLocksThatTheBubbleCannotRun(t *testing.T) {
 		{"deadlock", false, []string{"BUG  the lock hangs", "[sync.Mutex.Lock]", lineOf(t, "the waiter")}},
 		{"panic", false, []string{"BUG  the lock panics", "the lease is gone"}},
 		{"leak", false, []string{"BUG  a goroutine of the lock keeps running"}},
+		{"spin", false, []string{"UNKNOWN", "busy loop"}},
 		{"own clock", false, []string{"BUG  the lock's key expires immediately when a client's clock jumps"}},
 	} {
 		t.Run(c.lock, func(t *testing.T) {

@@ -51,7 +51,8 @@ func (c *children) prepare(ctx context.Context, locks int) error {
 		var err error
 		bubble := sim.Bubble(func() { o, err = c.original(ctx, i) })
 		if err = errors.Join(err, bubble); err != nil {
-			return fmt.Errorf("this program did not start again as a client: %w", err)
+			return fmt.Errorf("this program did not start again as a client. Before it calls holdfast, "+
+				"it must start no other program and reach no server: %w", err)
 		}
 		started.of[key] = slices.Replace(started.of[key], i, min(i+1, len(started.of[key])), o)
 	}

@@ -45,19 +45,28 @@ func answer(listener seccomp.Listener) {
 			default: // the first one ends the simulation
 			}
 		default:
+			if ownSocketKind(call) == unix.SOCK_DGRAM && isSimulationConnecting(map[uint64]bool{}) {
+				_ = unix.Shutdown(int(int32(call.Args[0])), unix.SHUT_WR) // it takes effect despite its error
+			}
 			listener.Respond(call, true)
 		}
 	}
 }
 
-// isOwnStream reports whether this process connects a stream socket. Connecting a datagram socket sends nothing, and is
-// the usual way to find the machine's own address for a token.
+// isOwnStream reports whether this process connects a stream socket. Connecting a datagram socket is the usual way to
+// find the machine's own address for a token, so such a socket is only kept from sending.
 func isOwnStream(call seccomp.Call) bool {
+	kind := ownSocketKind(call)
+	return kind != 0 && kind != unix.SOCK_DGRAM
+}
+
+// ownSocketKind returns the type of the socket that this process connects, or 0 if the call is another's.
+func ownSocketKind(call seccomp.Call) int {
 	if unix.Tgkill(os.Getpid(), int(call.Thread), 0) != nil {
-		return false
+		return 0
 	}
-	kind, err := unix.GetsockoptInt(int(int32(call.Args[0])), unix.SOL_SOCKET, unix.SO_TYPE)
-	return err == nil && kind != unix.SOCK_DGRAM
+	kind, _ := unix.GetsockoptInt(int(int32(call.Args[0])), unix.SOL_SOCKET, unix.SO_TYPE) // 0 if it is none
+	return kind
 }
 
 // isSimulationConnecting reports whether a goroutine in a bubble is in a call of connect. Go does not show which

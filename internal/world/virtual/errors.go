@@ -10,6 +10,9 @@ import (
 // machine or at all. They imply nothing about its lock.
 var ErrUnable = errors.New("this program cannot run in virtual time")
 
+// ErrBusy is wrapped by the error for a program that computes for too long between two waits.
+var ErrBusy = errors.New("probably in a busy loop")
+
 func unable(format string, args ...any) error {
 	return fmt.Errorf("%w: %s; use --on process to run it against real servers", ErrUnable, fmt.Sprintf(format, args...))
 }

@@ -190,7 +190,7 @@ func (p *Process) turn(m *member, w *watchdog) (ran bool, err error) {
 			ran = true
 			continue
 		}
-		if errors.Is(err, errBusy) {
+		if errors.Is(err, ErrBusy) {
 			err = locateBusy(m, err)
 		}
 		if err == nil {

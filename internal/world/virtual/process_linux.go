@@ -127,7 +127,7 @@ func (p *Process) run() {
 
 // serveAdapter answers the library until the program exits, is closed or is kept.
 func (p *Process) serveAdapter() error {
-	w := watchdog{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped}
+	w := watchdog{pid: p.pid, stderr: p.stderr, busy: p.Host.Busy, stopped: p.Stopped, stepLimit: p.StepLimit}
 	for seed := p.Seed; ; {
 		q, fd, err := p.receive(&w)
 		if err != nil {

@@ -2,7 +2,7 @@ package virtual
 
 import (
 	"bytes"
-	"errors"
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -27,6 +27,8 @@ type watchdog struct {
 	unblock     func() (progress bool, err error) // may be nil
 	// cpuLimit is [Application.CPULimit].
 	cpuLimit time.Duration
+	// stepLimit is [Program.StepLimit].
+	stepLimit time.Duration
 
 	questions int
 	idle      int // consecutive checks at which nothing ran
@@ -46,9 +48,6 @@ const (
 
 // These limit the CPU time between two waits, and in a whole run. A JVM takes two seconds to start. Tests lower them.
 var maxCPUPerStep, maxCPUPerRun = 30 * time.Second, 2 * time.Minute
-
-// errBusy is wrapped by the error for a program that has exceeded that limit.
-var errBusy = errors.New("probably in a busy loop")
 
 // begin is called before each question. A run is limited by CPU time rather than wall time, which
 // depends on the machine's load.
@@ -85,6 +84,7 @@ func (w *watchdog) check() error {
 		w.idle = 0
 	}
 	w.spent = used
+	stepLimit := cmp.Or(w.stepLimit, maxCPUPerStep)
 	switch {
 	case w.application && w.idle == 1:
 		growPipe(w.pid)
@@ -102,8 +102,8 @@ func (w *watchdog) check() error {
 	case w.cpuLimit > 0 && used > w.cpuLimit:
 		return fmt.Errorf("it used more than %v of CPU time", w.cpuLimit)
 	case w.cpuLimit > 0:
-	case used-w.start > maxCPUPerStep:
-		return fmt.Errorf("it used %v of CPU time without waiting for anything, %w", maxCPUPerStep, errBusy)
+	case used-w.start > stepLimit:
+		return fmt.Errorf("it used %v of CPU time without waiting for anything, %w", stepLimit, ErrBusy)
 	case used > maxCPUPerRun:
 		return fmt.Errorf("it used more than %v of CPU time in one run, probably in a busy loop that polls the clock "+
 			"or a server without sleeping", maxCPUPerRun)
