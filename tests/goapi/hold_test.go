@@ -93,8 +93,8 @@ func do(ctx context.Context, lock holdfast.Lock, w work) error {
 }
 
 func TestACallbackLockPasses(t *testing.T) {
-	scenarios := []string{"calm", "partition-holder", "short-patience"}
-	holdfast.TestWith(t, holdfast.Config{Scenarios: scenarios, Seeds: 1, New: func(env holdfast.Env) (holdfast.Lock, error) {
+	names := []string{"calm", "partition-holder", "short-patience"}
+	holdfast.TestWith(t, holdfast.Config{Scenarios: names, Seeds: 1, New: func(env holdfast.Env) (holdfast.Lock, error) {
 		lock, err := reference.New(env)
 		if err != nil {
 			return nil, err

@@ -106,16 +106,18 @@ func running(build func(holdfast.Env) (holdfast.Lock, error), scenarios ...strin
 const lockVariable = "LOCK_UNDER_TEST"
 
 var locksInProcesses = map[string]holdfast.Config{
-	"mutex":        running(guarded(flaws{}), "calm", "threads-at-once"),
-	"address":      running(guarded(flaws{byAddress: true}), "calm", "short-patience"),
-	"blind":        running(guarded(flaws{byAddress: true, deletesBlindly: true}), "slow-work"),
-	"deadlock":     running(guarded(flaws{byAddress: true, keepsMutex: true}), "slow-work"),
-	"panic":        running(guarded(flaws{byAddress: true, panics: true}), "slow-work"),
-	"leak":         running(guarded(flaws{byAddress: true, leaks: true}), "calm"),
-	"spin":         running(guarded(flaws{byAddress: true, spins: true}), "calm"),
-	"own clock":    running(ownClock, "client-clock-back"),
-	"basic":        running(basic.New, "calm", "slow-work", "threads-at-once", "release-fails"),
-	"reference":    running(reference.New, "extend-too-late", "partition-holder", "kleppmann-fencing", "short-patience"),
+	"mutex":                running(guarded(flaws{}), "calm", "threads-at-once"),
+	"address":              running(guarded(flaws{byAddress: true}), "calm", "short-patience"),
+	"blind":                running(guarded(flaws{byAddress: true, deletesBlindly: true}), "slow-work"),
+	"deadlock":             running(guarded(flaws{byAddress: true, keepsMutex: true}), "slow-work"),
+	"panic":                running(guarded(flaws{byAddress: true, panics: true}), "slow-work"),
+	"leak":                 running(guarded(flaws{byAddress: true, leaks: true}), "calm"),
+	"deadlock in a bubble": running(guarded(flaws{keepsMutex: true}), "slow-work"),
+	"spin":                 running(guarded(flaws{byAddress: true, spins: true}), "calm"),
+	"own clock":            running(ownClock, "client-clock-back"),
+	"basic":                running(basic.New, "calm", "slow-work", "threads-at-once", "release-fails"),
+	"reference": running(reference.New,
+		"extend-too-late", "partition-holder", "kleppmann-fencing", "short-patience"),
 	"redlock":      running(redlock.New, "majority-down", "crash-restart-amnesia"),
 	"rwlock":       running(rwlock.New, "readers-and-writers"),
 	"semaphore":    running(semaphore.New, "permits"),
@@ -189,6 +191,7 @@ func TestLocksThatTheBubbleCannotRun(t *testing.T) {
 		{"deadlock", false, []string{"BUG  the lock hangs", "[sync.Mutex.Lock]", lineOf(t, "the waiter")}},
 		{"panic", false, []string{"BUG  the lock panics", "the lease is gone"}},
 		{"leak", false, []string{"BUG  a goroutine of the lock keeps running"}},
+		{"deadlock in a bubble", false, []string{"BUG  the lock hangs", lineOf(t, "the waiter")}},
 		{"spin", false, []string{"UNKNOWN", "busy loop"}},
 		{"own clock", false, []string{"BUG  the lock's key expires immediately when a client's clock jumps"}},
 	} {
@@ -212,7 +215,8 @@ func TestProcessesGiveTheFindingsOfTheBubble(t *testing.T) {
 			inBubble, _ := testLock(t, lock, nil)
 			inProcesses, _ := testLock(t, lock, []string{"HOLDFAST_PROCESSES=1"})
 			want, got := findingLine.FindAllString(inBubble, -1), findingLine.FindAllString(inProcesses, -1)
-			if len(want) == 0 || !slices.Equal(got, want) || !strings.Contains(inProcesses, "HOLDFAST_PROCESSES is set") {
+			isForced := strings.Contains(inProcesses, "HOLDFAST_PROCESSES is set")
+			if len(want) == 0 || !slices.Equal(got, want) || !isForced {
 				t.Errorf("in the bubble:\n%s\nin processes:\n%s", inBubble, inProcesses)
 			}
 		})

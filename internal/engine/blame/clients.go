@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// isCallerOfClient reports whether a frame is in a lock's code, and not in the library that it reaches its servers with.
+// isCallerOfClient reports whether a frame is in a lock's code, and not in its client library.
 func isCallerOfClient(f runtime.Frame) bool {
 	caller := frame{function: f.Function, file: f.File}
 	isClient := slices.Contains(multiplexers, caller.pkg()) || slices.ContainsFunc(storeClients, caller.in)

@@ -24,7 +24,8 @@ func WaitsOutside(dump string) (line string, err error) {
 		_, state, _ := strings.Cut(head, "[")
 		state, bubble, _ := strings.Cut(state, ",")
 		if (state == "select" || state == "chan receive" || state == "chan send") && strings.Contains(bubble, "synctest bubble") && Lock(g) {
-			return Line(g), fmt.Errorf("%w: %s waits on a channel that was created outside the run: create it in New, or derive it from env.Context\n%s", ErrOutside, Line(g), g)
+			return Line(g), fmt.Errorf("%w: %s waits on a channel that was created outside the run: "+
+				"create it in New, or derive it from env.Context\n%s", ErrOutside, Line(g), g)
 		}
 	}
 	return "", nil

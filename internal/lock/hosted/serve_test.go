@@ -54,8 +54,9 @@ func TestServe(t *testing.T) {
 				fmt.Fprintln(calls, encode(r))
 			}
 			var got reply
-			if !lines.Scan() || !decode(lines.Text(), &got) || !reflect.DeepEqual(got, want) || time.Since(start) != after {
-				t.Errorf("%+v: %q after %v, want %q after %v", requests, lines.Text(), time.Since(start), encode(want), after)
+			isDecoded := lines.Scan() && decode(lines.Text(), &got)
+			if took := time.Since(start); !isDecoded || !reflect.DeepEqual(got, want) || took != after {
+				t.Errorf("%+v: %q after %v, want %q after %v", requests, lines.Text(), took, encode(want), after)
 			}
 		}
 		methods := optional.Set{"Fencer", "Validity", "LossNotifier"}
@@ -68,7 +69,8 @@ func TestServe(t *testing.T) {
 		expect(reply{Number: 6, Err: canceled}, 0, request{Number: 6, Verb: acquire}, request{Number: 6, Verb: cancel})
 		close(lock.lost)
 		expect(reply{Lost: 1}, 0)
-		expect(reply{Number: 7, Err: canceled, Lost: 1}, 0, request{Number: 7, Verb: release, Lease: 1, IsCanceled: true})
+		expect(reply{Number: 7, Err: canceled, Lost: 1}, 0,
+			request{Number: 7, Verb: release, Lease: 1, IsCanceled: true})
 	})
 }
 

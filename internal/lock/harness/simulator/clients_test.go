@@ -177,7 +177,8 @@ func TestLockThatDialsByItself(t *testing.T) {
 			return swallows{l}, err
 		},
 	} {
-		if r := run(t, "", build); r.Err != nil || r.History != nil || !strings.Contains(r.Skipped, "the dialer of Node.Options") {
+		r := run(t, "", build)
+		if r.Err != nil || r.History != nil || !strings.Contains(r.Skipped, "the dialer of Node.Options") {
 			t.Errorf("%s: error %v, skipped %q", name, r.Err, r.Skipped)
 		}
 	}

@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -14,7 +15,7 @@ import (
 )
 
 // A Go lock runs in the run's bubble, which is fast. If it cannot, and package hosted has made it able to, each of its
-// lock objects runs in a process instead. The reasons continue the sentence "The clients run as processes, because".
+// lock objects runs in a process instead. The reasons continue the sentence "Each client runs as a process, because".
 
 const (
 	reasonAddress = "the lock connects to a node's address by itself"
@@ -38,10 +39,12 @@ func needsProcesses(c play.Config) string {
 // inProcesses executes a run with its clients in processes.
 func inProcesses(ctx context.Context, c play.Config, why string) *play.Result {
 	c.InProcesses = true
-	if err := c.Lock.Prepare(ctx, lockObjects(c)); ctx.Err() != nil {
+	switch err := c.Lock.Prepare(ctx, lockObjects(c)); {
+	case ctx.Err() != nil:
 		return &play.Result{Err: play.ErrInterrupted}
-	} else if err != nil {
-		return &play.Result{Skipped: "each client needs a process in virtual time, because " + why + ", but " + err.Error()}
+	case err != nil:
+		const format = "each client needs a process in virtual time, because %s, but %v"
+		return &play.Result{Skipped: fmt.Sprintf(format, why, err)}
 	}
 	r := skipIfCutShort(c, runWithStorage(ctx, c, new(watchdog)))
 	r.Processes = why

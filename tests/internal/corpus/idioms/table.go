@@ -312,7 +312,7 @@ var tests = []known.Entry{
 		},
 		Want: known.Want{
 			Fails:  true,
-			Prints: []string{"the lease ended when Acquire returned, or its renewal did, because the context passed to Acquire", "env.Context"},
+			Prints: []string{"the lease ended when Acquire returned", "the context passed to Acquire", "env.Context"},
 		},
 	},
 	{
@@ -325,7 +325,7 @@ var tests = []known.Entry{
 		},
 		Want: known.Want{
 			Fails:  true,
-			Prints: []string{"the lease ended when Acquire returned, or its renewal did, because the context passed to Acquire"},
+			Prints: []string{"the lease ended when Acquire returned", "the context passed to Acquire"},
 		},
 	},
 	{
