@@ -143,7 +143,6 @@ func (t *tap) noteRead(b []byte) {
 	t.mu.Unlock()
 	r := t.client.run
 	r.inspectMigration(b)
-	t.checkTriggers(request)
 	r.locked(func() {
 		log := &t.client.acting().log
 		log.read.add(t.kind, request)
@@ -170,7 +169,6 @@ func (t *tap) observe(request wire.Request, location string) observation {
 	o.Parameters, o.Arguments = trace.Hash(request.Parameters), wire.RedisArguments(request.Commands)
 	o.Moments, o.raw.times.isLocal = request.Moments, request.IsLocal
 	o.raw.commands, o.raw.address, o.raw.database = request.Commands, t.dialed, request.Database
-	t.checkTriggers(request)
 	if request.ComparesClock {
 		c.run.noteClockComparison(t.kind)
 	}
@@ -293,6 +291,7 @@ func (t *tap) recordAnswer(a answer, isLast bool) {
 		if a.RealTime != "" {
 			r.noteRealTime(e, a.RealTime)
 		}
+		r.checkTriggers(e, a.Reply)
 		if a.Deadlock {
 			e.Outcome |= trace.Deadlock
 		}

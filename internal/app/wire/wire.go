@@ -32,8 +32,6 @@ type Request struct {
 	// uses of that clock.
 	ComparesClock bool
 	Clock         trace.ClockUse
-	// MayStoreEmptyValue is true if holdfast's triggers may make MariaDB store the empty value in place of NULL.
-	MayStoreEmptyValue bool
 	// Parameters is a checksum of the values for its prepared statements.
 	Parameters uint32
 	// Moments are the times that its statements name. IsLocal is true for each that has no zone, and is read as UTC.

@@ -13,8 +13,8 @@
 //
 //   - On both, REPLACE of an identical row counts two rows in place of one, in a table that has a trigger of its own
 //     for INSERT. On MariaDB, the count of a CALL does so for any table.
-//   - On MariaDB, an UPDATE of several tables that stores NULL in a NOT NULL column may store the empty value in place
-//     of failing. A run that sends one is unknown, but one in a view, or in a routine of the migration, is not seen.
+//   - On MariaDB, an UPDATE of several tables that sets a NOT NULL column to NULL may get an error from a trigger, also
+//     under IGNORE or a lax sql_mode. A run in which a worker gets that error is unknown.
 //   - On both, after "Column cannot be null", SHOW WARNINGS may have or lack a further "Unknown error".
 //   - On MySQL, an UPDATE after that error may get the error too, within the same procedure or under LOCK TABLES.
 //   - On MariaDB, the reply to the DELETE of a whole table of MyISAM has the flag that no index was used.

@@ -52,6 +52,7 @@ type table struct {
 type column struct {
 	Name, Type  string
 	IsGenerated bool
+	IsRequired  bool
 }
 
 // cascade is one column of a foreign key with ON DELETE or ON UPDATE, followed by CASCADE or SET NULL.
@@ -94,9 +95,11 @@ var tableDetails = []struct {
 	add   func(t *table, row []string)
 }{
 	{
-		`SELECT table_schema, table_name, column_name, data_type, generation_expression FROM information_schema.columns
-		WHERE table_schema NOT IN ` + systemSchemas + ` ORDER BY ordinal_position`,
-		func(t *table, row []string) { t.Columns = append(t.Columns, column{row[0], row[1], row[2] != ""}) },
+		`SELECT table_schema, table_name, column_name, data_type, generation_expression, is_nullable
+		FROM information_schema.columns WHERE table_schema NOT IN ` + systemSchemas + ` ORDER BY ordinal_position`,
+		func(t *table, row []string) {
+			t.Columns = append(t.Columns, column{row[0], row[1], row[2] != "", row[3] == "NO"})
+		},
 	},
 	{
 		`SELECT table_schema, table_name, GROUP_CONCAT(column_name ORDER BY seq_in_index SEPARATOR '\0')

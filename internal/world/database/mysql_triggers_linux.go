@@ -20,7 +20,7 @@ func (m *mysql) watchTables(ctx context.Context) (err error) {
 	}
 	for _, t := range m.catalog.Tables {
 		var drops, creations, wanted []string
-		for _, definition := range m.catalog.triggers(t) {
+		for _, definition := range m.catalog.triggers(t, m.template.IsMariaDB) {
 			name := fmt.Sprintf("%s%.8x", triggerPrefix, sha256.Sum256([]byte(definition)))
 			wanted = append(wanted, name)
 			if !slices.Contains(t.ownTriggers, name) {
@@ -69,10 +69,14 @@ func (t *table) touch(when string) string {
 }
 
 // triggers returns the definitions of a table's triggers, from BEFORE or AFTER on.
-func (c *catalog) triggers(t *table) []string {
+func (c *catalog) triggers(t *table, isMariaDB bool) []string {
 	define := func(when, body string) string { return when + " ON " + t.quoted() + " FOR EACH ROW " + body }
 	guard := func(when, statement string) string {
-		return define(when, fmt.Sprintf(triggerBody, t.touch(when), statement))
+		body := fmt.Sprintf(triggerBody, t.touch(when), statement)
+		if isMariaDB && when == "AFTER UPDATE" {
+			body = t.refusingNull(body)
+		}
+		return define(when, body)
 	}
 	report := func(change, values string) string {
 		const zone = "'zone', TIMESTAMPDIFF(SECOND, UTC_TIMESTAMP(), NOW())"
@@ -105,6 +109,23 @@ func (c *catalog) triggers(t *table) []string {
 		all = append(all, guard("AFTER "+change, own))
 	}
 	return all
+}
+
+// refuseNull has the code of "Column cannot be null". Package runner looks for its text.
+const refuseNull = "SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 1048, " +
+	"MESSAGE_TEXT = 'holdfast refuses NULL for a NOT NULL column'"
+
+// refusingNull adds a check to the body of a trigger. In a table with triggers, MariaDB accepts NULL for any column
+// until they have run, and checks the row then. An UPDATE of several tables omits that check for the rows that it
+// defers, and stores the empty value. Only then does a trigger still see NULL after the update.
+func (t *table) refusingNull(body string) string {
+	terms := []string{"FALSE"}
+	for _, c := range t.Columns {
+		if c.IsRequired {
+			terms = append(terms, "NEW."+quoteName(c.Name)+" <=> NULL")
+		}
+	}
+	return fmt.Sprintf("BEGIN %s; IF %s THEN %s; END IF; END", body, strings.Join(terms, " OR "), refuseNull)
 }
 
 // cascadeCondition returns the condition under which an UPDATE or a DELETE of a row may change other tables, or "".

@@ -84,7 +84,7 @@ CALL store() -- not on MariaDB
 -- After this error, MariaDB lists a second condition, "Unknown error", unless the table has a trigger.
 INSERT INTO people (name) VALUES (NULL) -- only the reply
 UPDATE pairs STRAIGHT_JOIN people ON pairs.id = people.id SET people.n = people.n + 1, pairs.body = 'one'
--- In a table with a trigger, MariaDB stores the empty string here.
+-- In a table with a trigger, MariaDB would store the empty string here. holdfast's error has another text.
 UPDATE pairs STRAIGHT_JOIN people ON pairs.id = people.id SET people.name = NULL -- not on MariaDB -- only the reply
 UPDATE people SET name = 'A' WHERE id = 1
 UPDATE pairs SET name = NULL WHERE id = 1
