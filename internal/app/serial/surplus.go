@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -13,10 +14,12 @@ type selection func(result, []item) []item
 func all(_ result, items []item) []item { return items }
 
 // mostRepeated returns the largest group of items that stand for the same work.
-func (m *Model) mostRepeated(_ result, items []item) (most []item) {
+func (m *Model) mostRepeated(_ result, items []item) []item { return largestGroup(items, m.identity) }
+
+func largestGroup(items []item, identity func(item) string) (most []item) {
 	groups := map[string][]item{}
 	for _, it := range items {
-		id := m.identity(it)
+		id := identity(it)
 		groups[id] = append(groups[id], it)
 		if len(groups[id]) > len(most) {
 			most = groups[id]
@@ -104,6 +107,9 @@ type measure struct {
 // measuresOf returns the ways in which serial runs limit the items of a shape.
 func (m *Model) measuresOf(shape string) []measure {
 	measures := []measure{{m.mostRepeated, "occurs", true}, {all, "and others like it occur", false}}
+	if m.recurs(m.work[shape].item) && !m.timed[shape] {
+		measures[0].counted = m.mostRepeatedAtAnyTime
+	}
 	if m.work[shape].guard == unguarded {
 		measures = []measure{{mostBeforeLock, "occurs in one worker", false}}
 	}
@@ -120,8 +126,11 @@ func (m *Model) surplus(r result, peers []reference, shape string) *difference {
 		return m.isAbandoned(r, it) || m.reportsSetback(r, it) || (!it.isData() && r.isStartup(it.Event))
 	})
 	d := m.surplusOf(r, peers, shape, completed)
-	if d == nil || m.work[shape].Kind != trace.LineItem {
-		return d
+	if m.work[shape].Kind != trace.LineItem {
+		return cmp.Or(d, m.closeRounds(shape, completed))
+	}
+	if d == nil {
+		return nil
 	}
 	// Only the lines that stand for work count. To find them is costly, and most runs do not get here.
 	if d = m.surplusOf(r, peers, shape, m.linesOfWork(r, completed, fullMatch)); d != nil {
