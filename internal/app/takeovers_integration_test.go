@@ -119,9 +119,10 @@ func paysWhenStartedLate(n node) {
 	}
 }
 
-func remembersCount(n node) handler {
+func remembersCount(replica node) handler {
 	var count *string
 	return func(string) {
+		n := replica.forRequest()
 		n.acquire("lock")
 		defer n.unlock("lock")
 		if count == nil || n.fixed {

@@ -11,8 +11,8 @@ import (
 )
 
 // sharedPause is the phase that lets a request outlast its lease, and sends the next request to the same replica. If
-// the two share a lock object, the first releases the lock with the token of the second. A pause stops the whole
-// replica, so the second request comes when the pause is over.
+// the two share a lock object or a token, the first releases the lock of the second. A pause stops the whole replica,
+// so the second request comes when the pause is over.
 //
 //	w1   acquire  paused beyond its lease            work  release
 //	w2                                      acquire        work
@@ -43,10 +43,7 @@ func (s sharedPause) next() (r result, _ error) {
 			return r, err
 		case o == nil:
 			r.omit(SharedLockObject, s.profile.Example(p.hold().Key))
-		case o.cause() != causes.ForeignRelease:
-		case hasOneToken(o.facts):
-			r.omit(SharedToken, s.profile.Example(p.hold().Key))
-		default:
+		case o.cause() == causes.ForeignRelease:
 			r.suspect = o
 			return r, nil
 		}
@@ -77,12 +74,6 @@ func (s sharedPause) overtake(p plan.Plan) (*outcome, error) {
 	wait := (next.From + wakeLag - o.Events[release].At).Round(time.Microsecond)
 	slowReply := plan.Fault{Kind: plan.SlowCall, Worker: 1, Request: last.Request, For: wait}
 	return s.overtake(p.WithFaults(p.Last(), slowReply))
-}
-
-// hasOneToken reports whether two requests have held a lock with the same token. That token names the replica, which
-// has then released its own lock, so the user is asked whether that is intended.
-func hasOneToken(f *facts.Facts) bool {
-	return f.AnyHold(func(h *facts.Hold) bool { return f.Successor(h) != nil && f.Successor(h).Token == h.Token })
 }
 
 // leaseInHandlerOfPipeline returns a lease of a server among several programs. [sharedPause] cannot test that, because
