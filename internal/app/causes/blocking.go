@@ -19,6 +19,10 @@ func refusesProbe(f *facts.Facts) *Evidence {
 	if h == nil || !f.IsKnownLock(h) {
 		return nil
 	}
+	if f.ProbeWorksBeside(h) {
+		const summary = "w%d left its permit of %s without a TTL, and that permit was still taken an hour later."
+		return at(h.Acquire, summary, h.Worker, h.Key)
+	}
 	probes := "a worker that started an hour later"
 	refused := map[int]bool{} // a probe whose login has expired has not asked
 	for _, i := range f.Refused {

@@ -33,3 +33,11 @@ func (f *Facts) Stuck() *Hold {
 	}
 	return h
 }
+
+// ProbeWorksBeside reports whether a probe does the work although a hold remains, as with a semaphore that has further
+// permits. Its release then finds the key taken, which looks like a refusal.
+func (f *Facts) ProbeWorksBeside(h *Hold) bool {
+	return f.Since(h.Acquire).Any(func(e *trace.Event) bool {
+		return e.Worker > f.Workers && f.Profile.Checked[e.Site] && (e.Kind == trace.Output || e.Works())
+	})
+}
