@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/causes"
@@ -108,10 +109,15 @@ func keepsWorkersOut(f *finding.Finding) bool {
 }
 
 // whyMayRecover returns a reason if a failing run shows only that workers are kept out, although a further probe might
-// get through.
+// get through, or an event of the database might clear the way.
 func (c *confirmer) whyMayRecover(o *outcome) reason {
 	if !keepsWorkersOut(o.finding()) {
 		return reason{}
+	}
+	if slices.ContainsFunc(o.Remarks, func(remark string) bool { return strings.HasPrefix(remark, trace.IdleEvents) }) {
+		const byEvent = "whether an event of the database lets a fresh worker get through after a fault, " +
+			"because it runs no events. Without them, none gets through. The run is "
+		return because(UnprovenRecovery, byEvent+c.program.Replay(&o.plan))
 	}
 	count := o.facts.CountOfLastProbe()
 	if count < 0 {

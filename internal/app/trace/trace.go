@@ -42,6 +42,9 @@ const (
 // MigrationErrors begins the remark on a migration that has printed SQL errors, and has succeeded all the same.
 const MigrationErrors = "the migration went on after "
 
+// IdleEvents begins the remark on the events of MySQL, which do not run. Package database has the same text.
+const IdleEvents = "what the events of "
+
 // Trace is the record of a run.
 type Trace struct {
 	Conditions

@@ -271,7 +271,7 @@ func (m *mysql) finish(ctx context.Context) (remarks []string, err error) {
 		return nil, fmt.Errorf("copy the tables of %s: %w", m.Title(), err)
 	}
 	events, err := m.query(ctx, "SELECT event_name FROM information_schema.events WHERE status = 'ENABLED' ORDER BY 1")
-	if len(events) > 0 {
+	if len(events) > 0 { // package trace has the beginning of this text
 		remarks = append(remarks, fmt.Sprintf("what the events of %s do, such as %s: holdfast does not run them",
 			m.Title(), events[0][0]))
 	}
