@@ -51,7 +51,7 @@ func (c *confirmer) whyMayBeLease(o *outcome) reason {
 
 // report confirms a finding and adds it, unless its cause is known.
 func (c *confirmer) report(f *finding.Finding) error {
-	isUnprovenLimit := c.evidence.limits[f.Cause()].isSet() && !c.found.counts(f)
+	isUnprovenLimit := c.evidence.limits.causes[f.Cause()].isSet() && !c.found.counts(f)
 	isJudgedAlready := c.program.onlyCompares && !breaksInvariant(f)
 	if isUnprovenLimit || isJudgedAlready || c.program.excuses(f) || !c.found.admit(f) {
 		return nil

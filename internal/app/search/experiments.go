@@ -16,8 +16,8 @@ import (
 const maxExperiments = 4
 
 // test runs the experiments for a failing run of a job, and returns the run that explains the failure. That is the
-// same run, unless the invariant also breaks when its cause is ruled out. An experiment without a verdict changes
-// nothing.
+// same run, unless the invariant also breaks when its cause is ruled out. If the experiment for a design limit has no
+// verdict, the search has none either.
 func (c *confirmer) test(o *outcome, j Job) (*outcome, error) {
 	chain := []*outcome{o}
 	for last := o; last.diagnosis != nil && last.facts.IsDamaged(); {
@@ -62,8 +62,11 @@ func (c *confirmer) refute(o *outcome, j Job) (*outcome, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case trial.provesNothing(), c.lacksWork(trial, o), lacksDueWork:
+	case trial.provesNothing(), lacksDueWork:
 		c.noteUntested(o)
+		return nil, nil
+	case c.lacksWork(trial, o):
+		c.noteLessWork(o, trial)
 		return nil, nil
 	case !trial.IsBroken():
 		c.evidence.limits.confirm(o.cause())
@@ -134,33 +137,52 @@ func (o *outcome) hasSameCause(other *outcome) bool {
 	return o.cause() == other.cause() && sameKeys && (sameLine || o.Experiment.Reverses())
 }
 
-// noteUntested notes a design limit that no experiment has confirmed for a run.
+// noteUntested rules out a pass if the experiment for a run's design limit has no verdict. That the limit explains
+// other runs does not help, because this run may also show a bug.
 func (c *confirmer) noteUntested(o *outcome) {
-	if !o.isLimit() {
-		return
+	if o.isLimit() {
+		limits := &c.evidence.limits
+		limits.untested = cmp.Or(limits.untested, c.whyUnproven(o))
+		limits.doubt(o.cause(), limits.untested)
 	}
-	replay := c.program.Replay(&o.plan)
-	if !c.evidence.hasOmitted(BehindLimit) {
-		c.evidence.omit(BehindLimit, replay)
-	}
-	c.evidence.limits.doubt(o.cause(), because(UnprovenLimit, replay).shownBy(o))
 }
 
-// limitProofs has the causes whose experiment was due. The reason is not set once any experiment has confirmed a cause.
-type limitProofs map[causes.ID]reason
+// noteLessWork notes an experiment that has prevented work which the check demands. If the check misses nothing else,
+// that is no worse than after a crash, provided that another experiment confirms the limit.
+func (c *confirmer) noteLessWork(o, trial *outcome) {
+	switch {
+	case trial.facts.IsDamaged():
+		c.noteUntested(o)
+	case o.isLimit():
+		c.evidence.limits.doubt(o.cause(), c.whyUnproven(o))
+	}
+}
 
-func (l limitProofs) confirm(cause causes.ID) { l[cause] = reason{} }
+func (c *confirmer) whyUnproven(o *outcome) reason {
+	return because(UnprovenLimit, c.program.Replay(&o.plan)).shownBy(o)
+}
+
+// limitProofs is what the experiments have shown about the design limits.
+type limitProofs struct {
+	// causes has the limits whose experiment was due. The reason is not set once any experiment has confirmed one.
+	causes map[causes.ID]reason
+	// untested is for the first run whose experiment has no verdict.
+	untested reason
+}
+
+func (l limitProofs) confirm(cause causes.ID) { l.causes[cause] = reason{} }
 
 func (l limitProofs) doubt(cause causes.ID, why reason) {
-	if _, isKnown := l[cause]; !isKnown {
-		l[cause] = why
+	if _, isKnown := l.causes[cause]; !isKnown {
+		l.causes[cause] = why
 	}
 }
 
 // firstDoubt returns why some design limit may be a bug, or no reason.
-func (l limitProofs) firstDoubt() (why reason) {
-	for _, cause := range slices.Sorted(maps.Keys(l)) {
-		why = cmp.Or(why, l[cause])
+func (l limitProofs) firstDoubt() reason {
+	why := l.untested
+	for _, cause := range slices.Sorted(maps.Keys(l.causes)) {
+		why = cmp.Or(why, l.causes[cause])
 	}
 	return why
 }
