@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/holdfast-io/holdfast/core/lists"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
@@ -77,6 +78,25 @@ func (f *Facts) isLock(u *Use) bool {
 func (f *Facts) asksForLock(event int) bool {
 	isAlike := func(h *Hold) bool { return f.SameShape(event, h.Acquire) }
 	return !f.HasAcquired(f.Events[event].Worker, event) || f.AnyHold(isAlike)
+}
+
+// KeysOfIdleLocks returns the names of the further keys that the acquire of a [RoleIdle] key uses, such as a fencing
+// counter. That key may be a lock whose holders seldom find work, and a lost reply then raises its counter once more.
+// A key that other requests use too, or that the user has named, is data.
+func (f *Facts) KeysOfIdleLocks() map[string]bool {
+	acquires := map[trace.Hash]bool{}
+	for _, h := range f.OtherHolds() {
+		if f.Profile.Others[h.Key.Pattern].Role == RoleIdle {
+			acquires[f.Events[h.Acquire].Shape] = true
+		}
+	}
+	keys, isData := map[string]bool{}, matcherOf(f.Profile.DataKeys)
+	isUsedApart := func(u Use) bool { return !acquires[f.Events[u.Event].Shape] }
+	for name, uses := range lists.GroupBy(f.UsesOfKeys(), func(u Use) string { return u.Key.Name }) {
+		keys[name] = !slices.ContainsFunc(uses, isUsedApart)
+	}
+	maps.DeleteFunc(keys, func(name string, _ bool) bool { return isData(name) })
+	return keys
 }
 
 // trait is a set of things that the runs without faults do with a kind of key.

@@ -97,10 +97,11 @@ func (m *Model) learnObjects(r reference) {
 	for _, a := range r.UsesOfKeys() {
 		isQueue[a.Key.Name] = isQueue[a.Key.Name] || (m.loops && a.Verb.Has(trace.Take))
 	}
+	isOfLock := r.KeysOfIdleLocks()
 	for _, w := range r.writes {
 		isExempt := matchesAny(m.ignored, w.name) ||
 			(r.Events[w.event].Kind.IsSQL() && matchesAny(m.ignored, strings.ToLower(w.target)))
-		if isExempt || isQueue[w.target] || m.byClock[w.kind()] || r.isStartup(w.event) {
+		if isExempt || isQueue[w.target] || isOfLock[w.target] || m.byClock[w.kind()] || r.isStartup(w.event) {
 			continue
 		}
 		guard := m.guardOf(r, w.event, m.runs, countWrites(w.object))
