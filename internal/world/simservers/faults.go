@@ -59,6 +59,9 @@ func (w *World) Restart(_ context.Context, name string, data cluster.Data) error
 		}
 		n.synced, n.mustRejoin = false, false
 		if w.cfg.Ensemble != nil {
+			// An old etcd seeds its election timeouts with the time of day. Members that read the same
+			// nanosecond would split every vote, which real ones never do.
+			n.clock.ahead += int64(n.index)
 			return w.template.startMember(n.server, w.net.newSeed())
 		}
 		var primary *server
