@@ -58,7 +58,7 @@ func (s steadyDemand) try(p plan.Plan) (result, error) {
 		return result{}, err
 	}
 	if o.provesNothing() {
-		return untested(RecoveryUnjudged), nil
+		return unjudgedRecovery(o), nil
 	}
 	if o.cause() != causes.KeptOut { // the invariant may not allow for so many workers
 		return result{}, nil
@@ -69,7 +69,7 @@ func (s steadyDemand) try(p plan.Plan) (result, error) {
 		return result{}, err
 	}
 	if control.provesNothing() {
-		return untested(RecoveryUnjudged), nil
+		return unjudgedRecovery(control), nil
 	}
 	if first, second, _ := control.facts.LastBursts(); first.Admitted < second.Admitted {
 		return result{}, nil

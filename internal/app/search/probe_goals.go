@@ -15,7 +15,7 @@ func (x *executor) runControl(control plan.Plan) (*facts.Goal, error) {
 		return nil, err
 	}
 	if o.provesNothing() {
-		x.evidence.omit(RecoveryUnjudged)
+		x.evidence.add(unjudgedRecovery(o))
 		return nil, nil
 	}
 	probe := x.turnedAway(o)

@@ -131,10 +131,8 @@ func (c *confirmer) whyMayRecover(o *outcome) reason {
 func (r *recovery) probe(b setback) (result, error) {
 	goal, err := r.lab.goal(b.plan)
 	switch {
-	case err != nil:
+	case err != nil || goal == nil: // the run that was to set the goal has ruled out a pass
 		return result{}, err
-	case goal == nil:
-		return untested(RecoveryUnjudged), nil
 	case b.unfinished != 0 && !slices.Contains(r.probedStates, b.unfinished):
 		r.probedStates = append(r.probedStates, b.unfinished)
 	case slices.ContainsFunc(b.sequels, func(p facts.Progress) bool { return goal.Shortfall(p) == nil }):
@@ -160,7 +158,7 @@ func (r *recovery) runProbes(p plan.Plan) (result, error) {
 		return result{}, err
 	}
 	if o.provesNothing() {
-		return untested(RecoveryUnjudged), nil
+		return unjudgedRecovery(o), nil
 	}
 	probed := result{suspect: o}
 	first, second := o.facts.Shortfalls()
@@ -187,8 +185,16 @@ func (r *recovery) runProbes(p plan.Plan) (result, error) {
 	}
 	for _, program := range r.idle { // it may wake up once a day, and clear what the fault has left
 		if isIdle, err := staysIdle(r.lab, program, plan.ProbeInterval); !isIdle {
-			return untested(RecoveryUnjudged), err
+			probed.suspect = nil
+			leaveOpen(because(RecoveryByIdle, program.Program, r.Replay(&p)))
+			return probed, err
 		}
 	}
 	return probed, nil
+}
+
+// unjudgedRecovery rules out a pass, because a run that was to test the recovery has no verdict.
+func unjudgedRecovery(o *outcome) result {
+	const what = "whether a fresh worker gets through after a fault, because a run with that worker has no verdict: "
+	return result{doubt: because(UnprovenRecovery, what+o.result().Reason)}
 }

@@ -10,23 +10,28 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/trace"
 )
 
-// measureLeases finds the length of each lease that the requests do not show.
-func (c *calibration) measureLeases() (result, error) {
-	if !c.choosesArrivals() { // see [calibration.measureRedelivery]
-		return result{}, nil
-	}
+// measureLeases finds the length of each lease that the requests do not show. If that fails for a lease in a row, no
+// pause is known to outlast it, so the search cannot pass.
+func (c *calibration) measureLeases() (r result, err error) {
 	run := c.planner.firstPoint(c.alone)
 	for _, h := range run.UnreadLeases() {
-		if err := c.measureLease(run.at(run.EndOfAcquire(h)), h); err != nil {
-			return result{}, err
+		isMeasured := false
+		if c.choosesArrivals() { // see [calibration.measureRedelivery]
+			if isMeasured, err = c.measureLease(run.at(run.EndOfAcquire(h)), h); err != nil {
+				return r, err
+			}
+		}
+		if !isMeasured && h.IsClaim() && c.Only == nil {
+			r.doubt = because(UnmeasuredLease, h.Key.Pattern)
 		}
 	}
-	return result{}, nil
+	return r, nil
 }
 
 // measureLease crashes a holder at a point, and bisects the time at which a rival gets in at its first attempt. The
 // lease is the latest time that is known to be too early, so that no takeover after it is blamed on the rival.
-func (c *calibration) measureLease(p point, h *facts.Hold) error {
+// A lock that always refuses the rival is measured too: it has no lease.
+func (c *calibration) measureLease(p point, h *facts.Hold) (isMeasured bool, _ error) {
 	// maxRatio leaves the end of the lease within the margin of [afterLease].
 	const maxLease, maxRatio, maxRuns = 12 * time.Hour, 1.03, 11
 	refused, granted := facts.Attempt{Age: trace.BriefPause}, facts.Attempt{}
@@ -36,11 +41,8 @@ func (c *calibration) measureLease(p point, h *facts.Hold) error {
 		stop := (start + h.From).Round(time.Second) + 2*time.Second
 		late := plan.Plan{Starts: plan.Staggered(2, start, 0), Stop: stop}
 		o, err := c.experiment(Job{Plan: late.WithFaults(p.fault(plan.Crash)), Exact: true})
-		if err != nil {
-			return err
-		}
-		if o.provesNothing() {
-			return nil
+		if err != nil || o.provesNothing() {
+			return false, err
 		}
 		attempt, ok := o.facts.Stored().FirstAttempt(h.Key.Pattern)
 		if attempt.Succeeds {
@@ -49,7 +51,7 @@ func (c *calibration) measureLease(p point, h *facts.Hold) error {
 			refused = attempt
 		}
 		if !ok || !granted.Succeeds {
-			return nil
+			return ok, nil
 		}
 		if float64(granted.Age) <= maxRatio*float64(refused.Age) {
 			break
@@ -59,7 +61,7 @@ func (c *calibration) measureLease(p point, h *facts.Hold) error {
 	if refused.Age > trace.BriefPause {
 		c.learner.SetLease(h.Key.Pattern, refused)
 	}
-	return nil
+	return true, nil
 }
 
 // meetAfterLease lets rivals come late in the work of a holder that outlasts a stored time, if no rival has got in
