@@ -16,8 +16,8 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/process"
 )
 
-// byAddress connects as a library does that takes no dialer.
-func byAddress(env holdfast.Env) (holdfast.Lock, error) {
+// postgresByAddress connects as a library does that takes no dialer.
+func postgresByAddress(env holdfast.Env) (holdfast.Lock, error) {
 	node := env.Nodes[0]
 	node.Dial = func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", node.Addr) }
 	env.Nodes = []holdfast.Node{node}
@@ -29,7 +29,7 @@ func TestOtherStoresRunInVirtualTime(t *testing.T) {
 	for name, c := range map[string]holdfast.Config{
 		"etcd":                {Store: "etcd", New: etcd.New, Renews: true},
 		"postgres":            {Store: "postgres", New: postgres.New},
-		"postgres by address": {Store: "postgres", New: byAddress},
+		"postgres by address": {Store: "postgres", New: postgresByAddress},
 	} {
 		t.Run(name, func(t *testing.T) {
 			needs.Met(t, process.AvailableFor(cluster.Topology(c.Store)))
