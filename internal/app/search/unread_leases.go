@@ -41,8 +41,11 @@ func (c *calibration) measureLease(p point, h *facts.Hold) (isMeasured bool, _ e
 		stop := (start + h.From).Round(time.Second) + 2*time.Second
 		late := plan.Plan{Starts: plan.Staggered(2, start, 0), Stop: stop}
 		o, err := c.experiment(Job{Plan: late.WithFaults(p.fault(plan.Crash)), Exact: true})
-		if err != nil || o.provesNothing() {
+		if err != nil {
 			return false, err
+		}
+		if o.provesNothing() {
+			return false, nil
 		}
 		attempt, ok := o.facts.Stored().FirstAttempt(h.Key.Pattern)
 		if attempt.Succeeds {
