@@ -89,6 +89,8 @@ type hold struct {
 	validUntil time.Time // the end of validity that the lease last reported
 	// renewal is set once a failed renewal has been recorded.
 	renewal bool
+	// hasNoticed is set once a loss notice has been recorded.
+	hasNoticed bool
 }
 
 // acquire makes one attempt with acquisition number acq. The mode is empty unless the workload has readers.
@@ -150,7 +152,7 @@ func (h *hold) refreshValidity() *int64 {
 func (h *hold) valid() bool {
 	h.askRenewal()
 	if h.isLost() {
-		h.note(history.Lost)
+		h.noteLoss()
 		return false
 	}
 	before := h.validUntil
