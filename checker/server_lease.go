@@ -92,6 +92,10 @@ func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) 
 	if a.Unasked {
 		carried = "carried"
 	}
+	cause := l.Cause
+	if l.IsRemoval && cause == facts.LapseOverwritten {
+		cause = facts.LapseDeleted
+	}
 	how := map[string]string{
 		facts.LapseNever:       "%[2]s " + carried + " %[1]s's token at %[3]s, when it was told that it holds the lock, %[4]s.",
 		facts.LapseLost:        "%[2]s lost %[1]s's token at %[3]s, %[4]s.",
@@ -99,7 +103,7 @@ func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) 
 		facts.LapseDeleted:     "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that deleted it, %[4]s.",
 		facts.LapseOverwritten: "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that wrote over it, %[4]s.",
 		facts.LapseExpired:     "%[1]s's token expired on %[2]s at %[3]s, %[4]s.",
-	}[l.Cause]
+	}[cause]
 	switch {
 	case l.Cause == facts.LapseNever && a.Unasked:
 		where, promise = "no node", "and it had asked none"

@@ -128,7 +128,10 @@ func (f Finding) names(o Finding) bool {
 	// Whether anybody runs into a key that is left until it expires depends on timing alone.
 	leavesKey := f.Check == checks.Orphans || f.Kind == checker.NoButKept
 	isEffect := leavesKey && found.Title == titleBlockedUntilExpiry
-	return accepted.Title == found.Title || accepted.Also.has(found.Title) || isEffect
+	hasTitle := func(title string) bool { return accepted.Title == title || accepted.Also.has(title) }
+	// Stored baselines have a removed hold under the general title of its kind.
+	isGeneral := found.Title == titleRemovedHold && hasTitle(checks.Describe(o.Check, o.Kind).Title)
+	return hasTitle(found.Title) || isEffect || isGeneral
 }
 
 // covers reports whether an entry is about the defect of an occurrence, and accepts its triggers.

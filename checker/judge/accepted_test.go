@@ -54,6 +54,18 @@ func TestABaselineAcceptsADefect(t *testing.T) {
 	}
 }
 
+func TestAStoredEntryForAnOverwrittenKeyAcceptsARemovedHold(t *testing.T) {
+	with := func(kind, title string) Finding {
+		return Finding{Check: checks.Lease, Kind: kind, Defect: AcceptedDefect{Severity: checks.Bug, Title: title}}
+	}
+	removed := with("overwritten", titleRemovedHold)
+	for kind, want := range map[string]bool{"overwritten": true, "expired-early": false} {
+		if got := with(kind, checks.Describe(checks.Lease, kind).Title).names(removed); got != want {
+			t.Errorf("an entry for %s accepts a removed hold: %t, want %t", kind, got, want)
+		}
+	}
+}
+
 func TestAnEntryWithAScenarioAcceptsOnlyThatScenario(t *testing.T) {
 	old := []Finding{entry("holder-dies", "liveness", "no-grant", "")}
 	for scenario, want := range map[string]int{

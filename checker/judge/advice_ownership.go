@@ -13,6 +13,16 @@ import (
 // titleOwnKey is the title of a stale release whose cause the run does not show.
 const titleOwnKey = "a client removes its own token while it still holds the lock"
 
+// titleRemovedHold is the title of a command that takes another client's token out of a key with several holders.
+const titleRemovedHold = "another client's hold is deleted during a valid lease"
+
+// isRemoval reports whether the command that a holder's token was lost to has put no other token in its place.
+func (v violation) isRemoval(holder *facts.Acquisition) bool {
+	return holder != nil && slices.ContainsFunc(holder.Lapses, func(l facts.Lapse) bool {
+		return l.IsRemoval && l.By != holder.Client && l.Index == v.Roles.Event(checker.RoleLoss)
+	})
+}
+
 // describeForeign describes a command that deleted, overwrote or extended another client's key.
 func (v violation) describeForeign(d checks.Description) (title, fix string) {
 	operation := v.operation()

@@ -87,7 +87,7 @@ var exemptions = []Exemption{{
 	Name: "notice-after-data-loss", Severity: checks.Limit, Waiver: InSuiteSearch,
 	Title:   "after a server loses the key, the holder is told only when its lease ends",
 	Reason:  "once the key is gone a second client can acquire it, however soon the holder is told",
-	applies: func(v violation) bool { return v.Kind == checker.LateNotice && v.citeServers() },
+	applies: func(v violation) bool { return v.Kind == checker.LateNotice && !v.ignoredRefusal() && v.citeServers() },
 }, {
 	Name: "write-after-check", Severity: checks.Limit, Waiver: InSearch,
 	Title:  "no fencing token: a holder that is paused after checking its lease writes late",

@@ -9,7 +9,6 @@ import (
 const (
 	bug          = "bug"
 	availability = "availability"
-	limit        = "limit"
 	none         = "none"
 )
 
@@ -30,8 +29,6 @@ var notBugs = map[string]string{
 	"sleeps-through":                       availability,
 	"subscribes-late":                      availability,
 	"until-from-first-try":                 availability,
-	// Its notice is late only after the server has lost the key, when a second holder is unavoidable.
-	"refusal-is-an-error": limit,
 	// The checks suspect the votes that it leaves behind, but no replay shows that they block anybody.
 	"redlock-late-votes-kept": none,
 }

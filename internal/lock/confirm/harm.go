@@ -177,19 +177,10 @@ func (b *confirmer) byServers(harm violation) bool {
 	return b.facts.Servers(harm.check, &harm.Found).Implicates()
 }
 
-// holderSawLoss reports whether a lock that has Lost queried its only node after the loss, a
-// quarter of a TTL before its holder was still unaware, and no fault can have kept the reply away.
+// holderSawLoss reports whether the servers had told the lock of a loss that it kept from its holder.
 func (s *suspicion) holderSawLoss() bool {
 	loss, answer, ok := unnoticedSpan(s.Found)
-	if !ok || s.h.Header.Nodes != 1 || !s.h.Header.Has(impl.AbilityLost) || s.s.Workload.Threads > 1 {
-		return false
-	}
-	holder, before := s.facts.ByAcq[s.h.Events[s.holder()].Op.Acq], s.h.Events[answer].T-int64(s.share(0.25))
-	hasAsked := slices.ContainsFunc(s.facts.Keys.Of(holder.Client, loss, answer), func(x *facts.Touch) bool {
-		return x.Key == holder.Key && x.T < before && !facts.IsError(x.Reply)
-	})
-	from, to := s.h.Events[loss].T+1, s.h.Events[answer].T
-	return hasAsked && s.facts.Hindrance(holder.Client, "", from, to, s.facts.Slight()) == nil
+	return ok && s.facts.IgnoredRefusal(s.facts.ByAcq[s.h.Events[s.holder()].Op.Acq], loss, answer)
 }
 
 // timeOf returns the time of the event that has a role in a violation.
