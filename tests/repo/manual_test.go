@@ -22,7 +22,7 @@ import (
 
 // manualImports are the packages that a block may use without importing them.
 var manualImports = []string{
-	"context", "database/sql", "net", "net/http", "testing", "time",
+	"context", "database/sql", "errors", "net", "net/http", "testing", "time",
 	"github.com/go-redsync/redsync/v4", "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/stdlib",
 	"github.com/redis/go-redis/v9",
 	module, module + "/cli", module + "/cli/builtin", module + "/cli/servers", module + "/core/cluster", module + "/nemesis",
@@ -37,7 +37,12 @@ var readersCode = map[string]string{
 		var shop struct { New func(*redis.Client) Shop; NewWithDB func(*redis.Client, *sql.DB) Shop }
 		var (db *redis.Client; locks *redsync.Redsync; w http.ResponseWriter; ctx context.Context; seat, databaseURL string)`,
 	"docs/how-to/go-test.md": `
-		var orders struct { NewLock func(*redis.Client, string, time.Duration) holdfast.Lock }
+		type Locker struct { Do func(context.Context, string, func(context.Context) error) error }
+		var orders struct {
+			NewLock func(*redis.Client, string, time.Duration) holdfast.Lock
+			NewLocker func(string, time.Duration) Locker
+			ErrBusy error
+		}
 		var newLock func(holdfast.Env) (holdfast.Lock, error)`,
 	"docs/how-to/real-servers.md": `var newLock func(string, string, time.Duration) (holdfast.Lock, error)`,
 	"docs/how-to/your-own-lock.md": `
