@@ -14,6 +14,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/adapter"
+	"github.com/holdfast-io/holdfast/internal/lock/optional"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/race"
 	"github.com/holdfast-io/holdfast/internal/world/sim"
@@ -91,7 +92,7 @@ func useAllOf(t *testing.T, f *adapter.File, h sim.Hub) {
 	}
 	end := func(leases ...impl.Lease) { // the results do not matter here
 		for _, lease := range leases {
-			if e, ok := lease.(impl.Extender); ok {
+			if e, ok := optional.As[impl.Extender](lease); ok {
 				_ = e.Extend(ctx)
 			}
 			if lease != nil {
