@@ -55,8 +55,11 @@ func (s sharedPause) next() (r result, _ error) {
 // second may need longer to get there, for example to open a connection. The first then waits for its last reply.
 func (s sharedPause) overtake(p plan.Plan) (*outcome, error) {
 	o, err := s.lab.experiment(Job{Plan: p})
-	if err != nil || o.provesNothing() || o.Unattributed {
+	if err != nil {
 		return nil, err
+	}
+	if o.provesNothing() || o.Unattributed {
+		return nil, nil
 	}
 	late := o.facts.FindHold(func(h *facts.Hold) bool { return h.Ending == facts.Expired && h.Worker == 1 })
 	if late == nil || o.facts.Successor(late) == nil {
