@@ -177,7 +177,7 @@ func (b *confirmer) byServers(harm violation) bool {
 	return b.facts.Servers(harm.check, &harm.Found).Implicates()
 }
 
-// holderSawLoss reports whether the servers had told the lock of a loss that it kept from its holder.
+// holderSawLoss reports whether the lock had learned of a loss, and did not notify its holder.
 func (s *suspicion) holderSawLoss() bool {
 	loss, answer, ok := unnoticedSpan(s.Found)
 	return ok && s.facts.IgnoredRefusal(s.facts.ByAcq[s.h.Events[s.holder()].Op.Acq], loss, answer)

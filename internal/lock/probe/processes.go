@@ -15,7 +15,7 @@ type needsProcesses string
 
 func (why needsProcesses) Error() string { return string(why) }
 
-// Notice returns the line that tells a user of [impl.Spec.NeedsProcesses].
+// Notice returns the line that reports [impl.Spec.NeedsProcesses] to the user.
 func Notice(why string) string {
 	return "each client runs as a process in virtual time, because " + why
 }
