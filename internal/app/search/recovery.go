@@ -34,6 +34,8 @@ type setback struct {
 	plan plan.Plan
 	// sequels are what the other workers of any run have done after this fault.
 	sequels []facts.Progress
+	// chance is the first of those runs in which no lease was in the way, or nil.
+	chance *chance
 	// remains are from the first run that shows them.
 	remains remains
 	// unfinished is the write after which every run with this fault has left a job unfinished, or 0.
@@ -62,6 +64,7 @@ func (r *recovery) observe(o *outcome) {
 		r.setbacks[i].unfinished = 0
 	}
 	r.setbacks[i].sequels = append(r.setbacks[i].sequels, sequels...)
+	r.setbacks[i].chance = cmp.Or(r.setbacks[i].chance, r.chanceIn(o))
 	r.setbacks[i].remains = cmp.Or(r.setbacks[i].remains, r.planner.workload().remains(o))
 }
 
@@ -82,15 +85,11 @@ func (r *recovery) probePlan(p plan.Plan) plan.Plan {
 
 // next checks one setback.
 func (r *recovery) next() (result, error) {
-	usual := r.alone.Trace
-	timeOfProbes := 2*(usual.Stop+2*plan.MaxDelay) + time.Duration(r.Workers)*usual.Stop
-	switch {
-	case r.checked == len(r.setbacks):
+	if r.checked == len(r.setbacks) {
 		return result{}, nil
-	case r.Deployment.UsesServers():
-		return untested(RecoveryOnServers), nil
-	case r.planner.workload().hasCostlyProbes && !fits(usual, timeOfProbes):
-		return untested(RecoveryUnjudged), nil
+	}
+	if why := r.whyNoProbes(); why.isSet() {
+		return untested(why.code), nil
 	}
 	r.checked++
 	if slices.ContainsFunc(slices.Concat(r.found.list, r.found.postponed), keepsWorkersOut) {
