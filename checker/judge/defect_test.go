@@ -64,3 +64,44 @@ func TestAFailedRenewalIsBlamedOnlyIfTheDefectNeedsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestOneBugDoesNotHideAnother(t *testing.T) {
+	defect := func(check, kind, fix string) Defect {
+		title := checks.Describe(check, kind).Title
+		return Defect{Severity: checks.Bug, Check: check, Kind: kind, Title: title, Fix: fix, Scenarios: []string{kind}}
+	}
+	overlap := defect(checks.Exclusion, checker.Broken, "")
+	gap, unnoticed := defect(checks.Continuity, "gap", ""), defect(checks.LossNotice, checker.NoNotice, "")
+	for name, c := range map[string]struct {
+		kind  string
+		other Defect
+		want  int
+	}{
+		"a delete, and an extension of a lost lease": {checker.StaleRelease, gap, 2},
+		"a delete, and no notice":                    {checker.ForeignDelete, unnoticed, 2},
+		"a renewal that overwrites, and no notice":   {checker.ForeignOverwrite, unnoticed, 1},
+		"a delete, and two holders":                  {checker.ForeignDelete, overlap, 1},
+		"a delete, and an error taken for a grant": {
+			checker.StaleRelease, defect(checks.Lease, checker.NeverThere, "Return the error."), 2,
+		},
+	} {
+		first := defect(checks.Ownership, c.kind, "")
+		first.Effects = []string{c.other.Name()}
+		if got := mergeDefects([]Defect{first, c.other}); len(got) != c.want {
+			t.Errorf("%s: %d defects, want %d", name, len(got), c.want)
+		}
+	}
+}
+
+func TestADefectIsShownWithoutAFaultIfItNeedsNone(t *testing.T) {
+	defect := func(scenario, fault string, part int) Defect {
+		return Defect{
+			Severity: checks.Bug, Check: checks.Liveness, Kind: checker.Deadlock, Title: "deadlock", Part: part,
+			Scenarios: []string{scenario}, Violation: checker.Found{Fault: fault},
+		}
+	}
+	got := mergeDefects([]Defect{defect("pause-at-work", "pause", 0), defect("a plan without faults", "", 1)})
+	if len(got) != 1 || got[0].Violation.Fault != "" {
+		t.Errorf("got %+v", got)
+	}
+}
