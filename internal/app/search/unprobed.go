@@ -1,7 +1,6 @@
 package search
 
 import (
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/internal/app/facts"
@@ -71,19 +70,15 @@ func (r *recovery) undoneWork(b setback) *trace.Event {
 		calm := r.together[0].Trace
 		return r.profile.UndoneWork(calm, facts.JointProgress(calm, b.chance.struck), b.sequels)
 	}
-	i := slices.IndexFunc(r.together, func(o *outcome) bool {
-		isSameCommand := r.planner.commandOf(o, o.Workers) == b.plan.Command(0)
-		return isSameCommand && lastComesAlone(o.Trace)
-	})
-	if i < 0 {
-		return nil
+	for _, calm := range r.together {
+		last := calm.Workers
+		if r.planner.commandOf(calm, last) != b.plan.Command(0) {
+			continue
+		}
+		usual := facts.ProgressOf(calm.Trace, last, calm.LastActive(max(last-1, 1)))
+		if work := r.profile.UndoneWork(calm.Trace, usual, b.sequels); work != nil {
+			return work
+		}
 	}
-	calm := r.together[i].Trace
-	return r.profile.UndoneWork(calm, facts.ProgressOf(calm, calm.Workers, 0), b.sequels)
-}
-
-// lastComesAlone reports whether the last worker of a run begins when the one before it has finished.
-func lastComesAlone(t *trace.Trace) bool {
-	first := t.EventsOf(t.Workers).Find(func(e *trace.Event) bool { return !e.IsStartup() })
-	return first >= 0 && t.Events[first].At >= t.LastActive(t.Workers-1)
+	return nil
 }
