@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -19,6 +20,7 @@ const (
 	KindPanic = "panic"
 	KindHang  = "hang"
 	KindExit  = "exit"
+	KindRace  = "data-race"
 )
 
 // ConductAbout is the one-line description of the Conduct check.
@@ -29,6 +31,8 @@ const ConductAbout = "the lock does not panic, spin, or end its process"
 func conduct(err error) (checker.Result, bool) {
 	kind, summary, text := "", "", secret.Redact(err.Error())
 	switch {
+	case errors.Is(err, blame.ErrRace):
+		return dataRace(text)
 	case errors.Is(err, blame.ErrLockHangs):
 		kind, summary = KindHang, judge.FirstLine(text)+"."
 	case errors.Is(err, blame.ErrLockExits):
@@ -40,13 +44,29 @@ func conduct(err error) (checker.Result, bool) {
 		return checker.Result{}, false
 	}
 	_, stack, _ := strings.Cut(text, "\n")
+	return violation(kind, summary, stack), true
+}
+
+func violation(kind, summary, stack string) checker.Result {
 	return checker.Result{
 		Name: checks.Conduct, Verdict: checker.Violation, Applies: true, Kind: kind, Reason: strings.TrimSpace(stack),
 		Violations: []checker.Found{{Kind: kind, Ops: []int{}, Summary: summary, Severity: checks.Bug}},
-	}, true
+	}
 }
 
-// Misconduct returns the run's [Conduct] violation, if the lock panicked, hung or exited.
+// dataRace converts a report of the race detector. A race in which holdfast has a part stays an error.
+func dataRace(report string) (checker.Result, bool) {
+	accesses, isLocks := blame.Race(report)
+	if !isLocks {
+		return checker.Result{}, false
+	}
+	a, b := accesses[0], accesses[1]
+	summary := fmt.Sprintf("a %s at %s and a %s at %s use the same memory on two goroutines, and nothing orders them.",
+		a.Kind, a.Line, b.Kind, b.Line)
+	return violation(KindRace, summary, a.Kind+":\n"+a.Stack+b.Kind+" on another goroutine:\n"+b.Stack), true
+}
+
+// Misconduct returns the run's [Conduct] violation, if the lock panicked, hung, exited or had a data race.
 func Misconduct(run judge.Run) (checker.Result, bool) {
 	if len(run.Checks) > 0 && run.Checks[0].Name == checks.Conduct {
 		return run.Checks[0], true
