@@ -36,6 +36,19 @@ func (b baselineFile) entriesOf(findings []judge.Finding) []judge.Finding {
 	return slices.DeleteFunc(slices.Clone(findings), func(f judge.Finding) bool { return b.excludes(f.Lock) })
 }
 
+// newerRuns returns the runs of the file's locks that it could not know.
+func (b baselineFile) newerRuns(read *archive.Baseline) (all []judge.NewerRuns) {
+	if b.locks == nil {
+		return read.Newer
+	}
+	for _, n := range read.Newer {
+		for _, n.Lock = range b.locks {
+			all = append(all, n)
+		}
+	}
+	return all
+}
+
 // baselineFiles are the baselines of one gate.
 type baselineFiles []baselineFile
 
@@ -76,12 +89,14 @@ func (all baselineFiles) read(mayBeMissing bool) (*archive.Baseline, error) {
 			return nil, err
 		}
 		joined.Findings = append(joined.Findings, b.entriesOf(one.Findings)...)
+		joined.Newer = append(joined.Newer, b.newerRuns(one)...)
 	}
 	return joined, nil
 }
 
 // update writes the findings of each lock to its file, and reevaluates the result.
 func (all baselineFiles) update(io streams, result *judge.Report) error {
+	result.CountNewerRuns()
 	for _, b := range all {
 		part := *result
 		isOfOtherLock := func(c judge.Case) bool { return b.excludes(c.Lock) }

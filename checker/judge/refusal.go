@@ -31,9 +31,12 @@ func (r *Report) refusalGap(c *Case) (Gap, bool) {
 }
 
 // inapplicable returns the gap of a case whose result does not count, because a correct lock need not support what
-// its scenario does.
+// its scenario does, or because the baseline is older.
 func (r *Report) inapplicable(c *Case) (Gap, bool) {
 	if gap, ok := r.refusalGap(c); ok {
+		return gap, true
+	}
+	if gap, ok := r.newerRunGap(c); ok {
 		return gap, true
 	}
 	return r.secondReleaseGap(c)

@@ -51,6 +51,8 @@ type Baseline struct {
 	Schema   string    `json:"schema"`
 	File     string    `json:"file"`
 	Findings []Finding `json:"findings"`
+	// Newer has the runs that the file could not know.
+	Newer []NewerRuns `json:"newer_runs,omitempty"`
 }
 
 // SuiteFinding is a finding with the runs that show it.

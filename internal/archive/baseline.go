@@ -23,6 +23,8 @@ import (
 type Baseline struct {
 	Schema   string          `json:"schema"`
 	Findings []judge.Finding `json:"findings"`
+	// Newer is [judge.Baseline.Newer]. A file that is written has none.
+	Newer []judge.NewerRuns `json:"-"`
 }
 
 // maxBaselineBytes limits the file's size. A finding takes a few hundred bytes.
@@ -58,7 +60,7 @@ func parseBaseline(text []byte) (*Baseline, error) {
 		return nil, fmt.Errorf("the schema is %q, not %s", b.Schema, judge.BaselineSchema)
 	}
 	baselinev1.Migrate(b.Schema, b.Findings)
-	b.Schema = judge.BaselineSchema
+	b.Newer, b.Schema = baselinev1.NewerRuns(b.Schema), judge.BaselineSchema
 	for i, f := range b.Findings {
 		if err := checkEntry(i+1, f); err != nil {
 			return nil, err

@@ -28,6 +28,15 @@ func Migrate(schema string, entries []judge.Finding) {
 	}
 }
 
+// NewerRuns returns the runs that a baseline with the given schema could not know, even if it has no entry. When v1 was
+// written, no run gave a quorum lock several threads.
+func NewerRuns(schema string) []judge.NewerRuns {
+	if schema != Schema {
+		return nil
+	}
+	return []judge.NewerRuns{{Scenario: "quorum-threads"}, {Scenario: "thread of a quorum lock"}}
+}
+
 // entry is an entry of v1 without its lock.
 type entry struct{ scenario, check, kind, cause string }
 
