@@ -135,6 +135,8 @@ type Spec struct {
 	// OneCall means that a lock object handles one call at a time, so a client's threads cannot
 	// share it.
 	OneCall bool
+	// IsManager means that the lock is a [Manager].
+	IsManager bool
 
 	// WallClock means that the lock reads the time of day only from [Env.WallClock], so client
 	// clock jumps affect it.

@@ -134,6 +134,8 @@ func TestTheTable(t *testing.T) {
 		"fair-queue-crashed-waiter":   {"fair": ok},
 		"fair-queue-impatient":        {"fair": ok},
 		"opposite-orders":             but(ok, map[string]cell{"fair": ok, "rwlock": ok}),
+		"quorum-threads":              {"redlock": broke},
+		"two-names":                   {"basic": ok, "redlock": ok, "reference": ok},
 		"threads-at-once":             {"basic": ok, "reference": ok},
 		"shared-lock-object":          but(ok, map[string]cell{"reentrant": broke, "redlock": broke}),
 		"lock-key-deleted":            {"watchdog": broke, "service": broke, "reference": {broken, ""}},

@@ -143,6 +143,9 @@ func (u unshared) Acquire(ctx context.Context) (holdfast.Lease, error) {
 func TestLockInProcesses(t *testing.T) {
 	c, ok := locksInProcesses[os.Getenv(lockVariable)]
 	if !ok {
+		c, ok = locksInUse[os.Getenv(lockVariable)]
+	}
+	if !ok {
 		needs.NotApplicable(t, "other tests run it")
 	}
 	t.TempDir() // which a client cannot remove

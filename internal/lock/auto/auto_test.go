@@ -44,3 +44,11 @@ func TestOtherStoresGetNoRedisFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestThreadsShareAQuorumLockUnlessItTakesOneCall(t *testing.T) {
+	for want, lock := range map[bool]impl.Spec{true: {Quorum: true}, false: {Quorum: true, OneCall: true}} {
+		if got := slices.Contains(Scenarios(lock), quorumThreads); got != want {
+			t.Errorf("%s runs for %+v: %t", quorumThreads, lock, got)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/probe"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -23,6 +24,12 @@ var (
 		"delayed-restart", "pause-during-acquire", "pause-at-work", "node-stall", "holder-dies", "short-patience",
 		"even-nodes", "extend-by-minority", "extend-too-late", "client-clock-ahead", "client-clock-back",
 	}
+)
+
+const (
+	quorumThreads = "quorum-threads"
+	// twoNames is the scenario for a manager. Without one, each name has its own object, which the search covers.
+	twoNames = "two-names"
 )
 
 // Survivable returns the scenarios that fit a lock, without those in which every such lock has a design limit:
@@ -87,6 +94,8 @@ func Scenarios(lock impl.Spec) []string {
 	add(isOnOneRealRedis && slices.Contains(lock.Abilities, impl.AbilityRenews), "one-refused-renewal")
 	add(fenced, "kleppmann-fencing")
 	add(lock.Quorum, "redlock-fence", "crash-restart-amnesia", "kleppmann-clock-jump")
+	add(lock.Quorum && !lock.OneCall, quorumThreads)
+	add(lock.IsManager, twoNames)
 	add(lock.Kind == impl.KindRW && !lock.Quorum, "reader-outlives-lease")
 	add(lock.Fair, "fair-queue-impatient", "fair-queue-crashed-waiter")
 	add(reentrant(lock), "reentry")
@@ -106,14 +115,15 @@ func Scenarios(lock impl.Spec) []string {
 }
 
 // quickScenarios returns the scenarios of the quick suite. Its directed plans stand in for most others, but none
-// of them pauses between the two steps of a release.
+// of them pauses between the two steps of a release, has two names, or starts threads together for the race detector.
 func quickScenarios(lock impl.Spec) []string {
-	const insideRelease = "pause-inside-release"
-	names := []string{"calm", "slow-work", "holder-dies"}
-	if slices.Contains(Scenarios(lock), insideRelease) {
-		names = append(names, insideRelease)
+	further := []string{"pause-inside-release", twoNames}
+	if play.HasRaceDetector {
+		further = append(further, "threads-at-once", quorumThreads)
 	}
-	return names
+	fitting := Scenarios(lock)
+	further = slices.DeleteFunc(further, func(name string) bool { return !slices.Contains(fitting, name) })
+	return append([]string{"calm", "slow-work", "holder-dies"}, further...)
 }
 
 func reentrant(lock impl.Spec) bool { return lock.Promises.Reentrant == "yes" }

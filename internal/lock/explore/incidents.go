@@ -55,10 +55,10 @@ func incidents(base *scenarios.Scenario, lock impl.Spec, h *history.History, poi
 }
 
 // canHoldTwo reports whether two names give two locks. Commands are traced only if their keys
-// contain the name, and a lock with a fixed key would wait for itself.
+// contain the name, and a lock with a fixed key would wait for itself. A manager promises it.
 func canHoldTwo(lock impl.Spec, h *history.History) bool {
-	return lock.File == "" && lock.Kind == impl.KindMutex && !lock.HasFixedKey() &&
-		slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil })
+	isTraced := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil })
+	return lock.File == "" && lock.Kind == impl.KindMutex && !lock.HasFixedKey() && (isTraced || lock.IsManager)
 }
 
 // grantOf triggers when c1 is granted the lock for the nth time.

@@ -29,10 +29,7 @@ func usagePlans(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 		out = append(out, longWorkAfter(base, rest))
 	}
 	if !lock.OneCall && !lock.Quorum {
-		// The waiter may have the only connection, or end the renewer when it is refused.
-		out = append(out, usagePlan(base, "a second thread in long work", func(w *scenarios.Workload) {
-			w.Hold, w.Threads = nemesis.TTLs(1.5), 2
-		}))
+		out = append(out, usagePlan(base, "a second thread in long work", secondThreadInLongWork))
 		if lock.Kind == impl.KindMutex {
 			out = append(out, lostBesideThreads(base))
 		}
@@ -45,6 +42,9 @@ func usagePlans(base *scenarios.Scenario, lock impl.Spec) (out []plan) {
 	}
 	return out
 }
+
+// secondThreadInLongWork adds a waiter, which may have the only connection, or end the renewer when it is refused.
+func secondThreadInLongWork(w *scenarios.Workload) { w.Hold, w.Threads = nemesis.TTLs(1.5), 2 }
 
 // overlappingReleases has a second thread acquire through the same lock object while the first is
 // still releasing. By then the object's state, a token or a renewer, belongs to the second:

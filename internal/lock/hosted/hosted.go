@@ -2,8 +2,9 @@
 // cannot run or repeat: those that hold a mutex across a call, dial an address themselves, share goroutines at package
 // level, or depend on the order of maps and of select.
 //
-// Each lock object of a run has a child process. In the simulator a proxy stands in for it, and passes on each call of
-// the lock and of its leases, so that the workload and the checks see no difference.
+// Each lock object of a run has a child process, which the locks of one manager share. In the simulator a proxy stands
+// in for it, and passes on each call of the lock and of its leases, so that the workload and the checks see no
+// difference.
 package hosted
 
 import (

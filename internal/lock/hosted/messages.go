@@ -17,6 +17,7 @@ type verb int
 const (
 	hello verb = iota + 1
 	build
+	forName
 	acquire
 	acquireRead
 	acquireWrite
@@ -47,6 +48,8 @@ type request struct {
 	Number int  `json:"n,omitzero"`
 	Verb   verb `json:"v"`
 	Lease  int  `json:"l,omitzero"`
+	// Name is the argument of ForName, or selects its result. It is empty for the lock that was built.
+	Name string `json:"name,omitzero"`
 	// Timeout is the time that the call's context has left, or nil if it has no deadline.
 	Timeout *time.Duration `json:"t,omitzero"`
 	// IsCanceled is true if that context has been canceled already, and IsDetached if it never ends.

@@ -28,8 +28,9 @@ type server struct {
 	endClient context.CancelFunc
 	senders   senders
 
-	mu         sync.Mutex
-	lock       impl.Lock
+	mu sync.Mutex
+	// locks has the lock that was built, and those that it has returned as a manager, by [request.Name].
+	locks      map[string]impl.Lock
 	wantsLines bool
 	// leases has those that were released too, because the workload may use them again.
 	leases []*servedLease
@@ -46,7 +47,7 @@ type servedLease struct {
 
 // serve answers requests until the input ends. Each call has its own goroutine, which may never return.
 func serve(ctx context.Context, build impl.New, in io.Reader, out io.Writer) {
-	s := &server{build: build, out: out, cancels: map[int]context.CancelFunc{}}
+	s := &server{build: build, out: out, locks: map[string]impl.Lock{}, cancels: map[int]context.CancelFunc{}}
 	s.client, s.endClient = context.WithCancel(ctx)
 	defer s.endClient()
 	for lines := bufio.NewScanner(in); lines.Scan(); {
@@ -122,11 +123,14 @@ func (s *server) call(ctx context.Context, r request) reply {
 		return s.callLease(ctx, r)
 	}
 	s.mu.Lock()
-	lock := s.lock
+	first, lock := s.locks[""], s.locks[r.Name]
 	s.mu.Unlock()
 	switch r.Verb {
 	case build:
 		return s.open(r.Env)
+	case forName:
+		other, err := first.(impl.Manager).ForName(r.Name)
+		return s.add(r.Name, other, err)
 	case acquire:
 		return s.granted(lock.Acquire(ctx))
 	case acquireRead:
@@ -181,7 +185,15 @@ func (l *servedLease) isLost() bool {
 
 func (s *server) open(e *environment) reply {
 	reseed()
+	s.mu.Lock()
+	s.wantsLines = e.WantsLines
+	s.mu.Unlock()
 	lock, err := s.build(e.env(s.client))
+	return s.add("", lock, err)
+}
+
+// add returns the reply to a call that makes a lock.
+func (s *server) add(name string, lock impl.Lock, err error) reply {
 	if err == nil && lock == nil {
 		err = errors.New("the function returned neither a lock nor an error")
 	}
@@ -189,7 +201,7 @@ func (s *server) open(e *environment) reply {
 		return reply{Err: newLockError(err)}
 	}
 	s.mu.Lock()
-	s.lock, s.wantsLines = lock, e.WantsLines
+	s.locks[name] = lock
 	s.mu.Unlock()
 	answer := s.describe(lock)
 	if semaphore, ok := lock.(impl.Semaphore); ok {

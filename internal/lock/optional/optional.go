@@ -35,7 +35,7 @@ func Has[T any](lockOrLease any) bool {
 // Of returns all optional interfaces of a lock or a lease.
 func Of(lockOrLease any) Set {
 	return slices.Concat(
-		setOf[impl.RWLock](lockOrLease), setOf[impl.Semaphore](lockOrLease),
+		setOf[impl.RWLock](lockOrLease), setOf[impl.Semaphore](lockOrLease), setOf[impl.Manager](lockOrLease),
 		setOf[impl.Fencer](lockOrLease), setOf[impl.Extender](lockOrLease), setOf[impl.ExtenderFor](lockOrLease),
 		setOf[impl.Validity](lockOrLease), setOf[impl.LossNotifier](lockOrLease), setOf[impl.SelfRenewing](lockOrLease),
 	)

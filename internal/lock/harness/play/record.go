@@ -24,6 +24,8 @@ type thread struct {
 	retire int
 	clock  func() int64
 	record func(history.Event)
+	// firstDelay separates the record of the thread's first acquire from the call; see [Client.firstDelay].
+	firstDelay time.Duration
 }
 
 // note records an event of the thread.
@@ -96,6 +98,10 @@ type hold struct {
 // acquire makes one attempt with acquisition number acq. The mode is empty unless the workload has readers.
 func (r *recorded) acquire(ctx context.Context, acq int, mode string) (*hold, error) {
 	r.thread.note(history.Op{F: history.Acquire, Type: history.Invoke, Lock: r.name, Acq: acq, Mode: mode, Deadline: deadlineOf(ctx, r.start)})
+	if delay := r.thread.firstDelay; delay > 0 {
+		r.thread.firstDelay = 0
+		time.Sleep(delay)
+	}
 	lease, err := r.callAcquire(ctx, mode)
 	if lease == nil && err == nil {
 		panic(impl.ErrNoLease) // as its caller would

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -164,11 +163,7 @@ func protect(f func(), aborted func(error)) {
 var errGoexit = errors.New("the lock called runtime.Goexit, as t.Fatal does")
 
 func (m *member) closeLocks() {
-	for _, l := range m.Locks {
-		if c, ok := l.(io.Closer); ok {
-			_ = c.Close() // its nodes may be out of reach, which is not the lock's fault
-		}
-	}
+	_ = play.CloseLocks(m.Locks) // its nodes may be out of reach, which is not the lock's fault
 	m.Locks = nil
 }
 

@@ -51,7 +51,13 @@ func inProcesses(ctx context.Context, c play.Config, why string) *play.Result {
 	return r
 }
 
-func lockObjects(c play.Config) int { return c.Scenario.Clients * len(c.Scenario.Workload.Names()) }
+// lockObjects returns how often a run calls the lock's constructor.
+func lockObjects(c play.Config) int {
+	if c.Lock.IsManager {
+		return c.Scenario.Clients
+	}
+	return c.Scenario.Clients * len(c.Scenario.Workload.Names())
+}
 
 // reasonForDial returns why a process would help a lock whose own connection has failed like this, or "".
 func reasonForDial(evidence string) string {
