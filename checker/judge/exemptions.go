@@ -59,6 +59,11 @@ var exemptions = []Exemption{{
 	Reason:  "a lock that never grants anything has refused the retry count, if late",
 	applies: func(v violation) bool { return v.NoRetries && v.Kind == checker.NoGrant && !v.granted },
 }, {
+	Name: "shortened-ttl", Severity: checks.Limit, Waiver: Omitted,
+	Title:   "with a TTL far below its usual one, a waiter sleeps for too long between two attempts",
+	Reason:  "the run has shortened the TTL, and the same sleep is within the bound at the usual TTL",
+	applies: pollsForUsualTTL,
+}, {
 	Name: "hash-tag", Severity: checks.Limit,
 	Title:   "in a Redis Cluster the lock works only if its name has a hash tag, as in {orders}",
 	Reason:  "its keys are otherwise in different slots; every acquire then fails with CROSSSLOT, so no harm goes unnoticed",

@@ -87,6 +87,7 @@ func SetupOf(s *scenarios.Scenario, lock impl.Spec) judge.Setup {
 		External: lock.File != "", Sessions: lock.Sessions,
 		InvalidTTL: w.LockTTL.Given && w.LockTTL.TTL < time.Millisecond, NoRetries: w.LockRetries.Given && w.LockRetries.N < 1,
 		InvalidExtendTTL: w.ExtendTTL.Given && w.ExtendTTL.TTL < time.Millisecond,
+		UsualTTL:         w.UsualTTL.TTL,
 	}
 }
 
