@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
+	"github.com/holdfast-io/holdfast/impl"
 )
 
 // source returns the place in the lock to look at first, or the reason why none is known. It returns nil if
@@ -21,11 +23,12 @@ func (s *schedule) source(o *origins) *checker.Source {
 	if o.unknown != "" {
 		return &checker.Source{Note: noLine + o.unknown}
 	}
+	if source := s.sourceBeforeCulprit(o); source != nil {
+		return source
+	}
 	named := command(s.Found)
 	call, isCall := s.callOf(s.culprit)
 	switch {
-	case s.Kind == checker.Stopped:
-		return s.sourceOfHold(o, s.acquisitionOf(s.holder()))
 	case isCommand(s.History.Events[s.culprit]):
 		source := o.ofCommand("at", s.culprit)
 		source.Note = cmp.Or(source.Note, s.earlierCall(o))
@@ -39,27 +42,110 @@ func (s *schedule) source(o *origins) *checker.Source {
 	case named >= 0:
 		return o.ofCommand("at", named)
 	}
-	if t := s.touch(s.culprit); t != nil { // the key has expired, or was lost
-		earlier, _ := facts.Split(s.Keys.ByPlace[t.Place], t.Index)
-		for _, set := range slices.Backward(earlier) {
-			isExtend := o.during[set.Index] == history.Extend && set.Client == t.Maker && !facts.IsError(set.Reply)
-			if isExtend && s.Kind == checker.ExpiredEarly {
-				return o.ofCommand(history.Extend+" at", set.Index) // it has left the expiry as it was
-			}
-			if set.Wrote() {
-				return o.ofCommand(keySetAt, set.Index)
-			}
-		}
+	if source := s.sourceOfExpiry(o, s.culprit); source != nil {
+		return source
 	}
 	if a := s.acquisitionOf(s.culprit); a != nil && a.Held() {
-		return s.sourceOfHold(o, a)
+		return s.sourceOfHold(o, a, s.Acquisitions)
 	}
 	return &checker.Source{Note: noLine + "no call or command of the lock has a part in this."}
 }
 
+// sourceBeforeCulprit returns the source of a violation that shows at an event which is not at fault itself, such as
+// the grant to a rival. It returns nil for any other violation.
+func (s *schedule) sourceBeforeCulprit(o *origins) *checker.Source {
+	if s.check == checks.Updates {
+		return &checker.Source{Note: noLine + "the resource shows the damage, but not the call that allowed it."}
+	}
+	if s.holder() < 0 {
+		return nil
+	}
+	holder := s.acquisitionOf(s.holder())
+	switch {
+	case s.Kind == checker.Stopped:
+		return s.sourceOfHold(o, holder, s.Acquisitions)
+	case s.Kind == checker.FalseNotice: // the release has left the renewer running
+		release, _ := s.callOf(holder.ReleaseDoneIndex)
+		return s.sourceOfCall(o, release)
+	case s.Kind == checker.Overrun:
+		return s.sourceOfOverrun(o, holder)
+	case s.Kind == checker.Broken, s.Kind == checker.OverYes:
+		return s.sourceOfLapse(o, holder)
+	case s.Kind == checker.NoNotice, s.Kind == checker.LateNotice, s.check == checks.Continuity:
+		return s.sourceOfMissedLoss(o, holder)
+	}
+	return nil
+}
+
+// sourceOfOverrun returns the line of the call that last set the end of a lease which its holder has outlived.
+func (s *schedule) sourceOfOverrun(o *origins, holder *facts.Acquisition) *checker.Source {
+	if h := &s.History.Header; h.Has(impl.AbilityLost) && !h.Has(impl.AbilityUntil) {
+		return &checker.Source{Note: noLine + noNotice}
+	}
+	return s.sourceOfHold(o, holder, nil)
+}
+
+// sourceOfLapse returns the line that left a holder without its token before a rival's grant. It returns nil if the
+// servers still had the token, so that the rival's acquire is at fault.
+func (s *schedule) sourceOfLapse(o *origins, holder *facts.Acquisition) *checker.Source {
+	rival := s.acquisitionOf(s.culprit)
+	i := slices.IndexFunc(holder.Lapses, func(l facts.Lapse) bool {
+		return l.Index <= s.culprit && rival != nil && l.To >= rival.Invoked
+	})
+	if i < 0 {
+		return nil
+	}
+	switch lapse := holder.Lapses[i]; {
+	case lapse.Cause == facts.LapseNever:
+		return s.sourceOfCall(o, acquireOf(holder))
+	case isCommand(s.History.Events[lapse.Index]):
+		return o.ofCommand("at", lapse.Index)
+	default:
+		return s.sourceOfExpiry(o, lapse.Index)
+	}
+}
+
+// sourceOfMissedLoss returns the line of the extend or the renewal that should have shown a holder its loss.
+func (s *schedule) sourceOfMissedLoss(o *origins, holder *facts.Acquisition) *checker.Source {
+	if call, isCall := s.callOf(s.culprit); isCall && call.name == history.Extend {
+		return s.sourceOfCall(o, call)
+	}
+	loss := max(s.Roles.Event(checker.RoleLoss), holder.DoneIndex)
+	for _, i := range s.commandsOf(holder.Client, loss+1, s.culprit+1) {
+		if s.isRenewal(o, i) {
+			return o.ofCommand(renewalAt, i)
+		}
+	}
+	if s.check == checks.Continuity {
+		return &checker.Source{Note: noLine + "the renewal has no command with a line."}
+	}
+	return &checker.Source{Note: noLine + noNotice}
+}
+
+// sourceOfExpiry returns the line that last set a key which has expired or was lost at an event, or nil.
+func (s *schedule) sourceOfExpiry(o *origins, event int) *checker.Source {
+	t := s.touch(event)
+	if t == nil {
+		return nil
+	}
+	earlier, _ := facts.Split(s.Keys.ByPlace[t.Place], t.Index)
+	for _, set := range slices.Backward(earlier) {
+		isExtend := o.during[set.Index] == history.Extend && set.Client == t.Maker && !facts.IsError(set.Reply)
+		if isExtend && s.Kind == checker.ExpiredEarly {
+			return o.ofCommand(history.Extend+" at", set.Index) // it has left the expiry as it was
+		}
+		if set.Wrote() {
+			return o.ofCommand(keySetAt, set.Index)
+		}
+	}
+	return nil
+}
+
 const (
-	noLine   = "No source line: "
-	keySetAt = "key set at"
+	noLine    = "No source line: "
+	noNotice  = "the bug is a notification that is missing, and no command shows where it belongs."
+	keySetAt  = "key set at"
+	renewalAt = "renewal at"
 )
 
 // earlierCall names the call that has made a correct command harmful, for the kinds that have one: the release
@@ -134,8 +220,8 @@ func (s *schedule) interferes(command int, c lockCall) bool {
 func (s *schedule) sourceOfCall(o *origins, c lockCall) *checker.Source {
 	label := c.name + " at"
 	sent := s.commandsOf(c.client, c.from, c.to)
-	if known := slices.DeleteFunc(slices.Clone(sent), func(i int) bool { return o.stacks[i] == nil }); len(known) > 0 {
-		return o.ofCommand(label, s.decisive(known))
+	if own := s.sentBy(o, c.name, sent); len(own) > 0 {
+		return o.ofCommand(label, s.decisive(own))
 	}
 	note := fmt.Sprintf("No command of this %s reached a node.", c.name)
 	noCommand := "the " + c.name + " has no command with a line."
@@ -143,11 +229,11 @@ func (s *schedule) sourceOfCall(o *origins, c lockCall) *checker.Source {
 		noCommand = "holdfast does not read the requests of " + store + "."
 		note = "That is the line of the method: " + noCommand
 	}
-	if len(sent) > 0 {
-		note = "Its commands have no line: " + o.whyNot(sent[0])
+	if i := slices.IndexFunc(sent, func(i int) bool { return o.stacks[i] == nil }); i >= 0 {
+		note = "Its commands have no line: " + o.whyNot(sent[i])
 	}
-	if i := o.firstSentIn(c.name, s.History.Events); i >= 0 {
-		source := o.ofCommand(label, i)
+	if others := s.sentBy(o, c.name, o.sentDuring(c.name)); len(others) > 0 {
+		source := o.ofCommand(label, others[0])
 		source.Note = note + fmt.Sprintf(" The line is where another %s sent one.", c.name)
 		return source
 	}
@@ -174,9 +260,9 @@ func (s *schedule) decisive(commands []int) int {
 }
 
 // sourceOfHold returns the line of a hold that went wrong between its calls: that of its last renewal, or else
-// of another hold's, or else of its acquire.
-func (s *schedule) sourceOfHold(o *origins, a *facts.Acquisition) *checker.Source {
-	for _, b := range slices.Concat([]*facts.Acquisition{a}, s.Acquisitions) {
+// of one of the other holds, or else of its acquire.
+func (s *schedule) sourceOfHold(o *origins, a *facts.Acquisition, others []*facts.Acquisition) *checker.Source {
+	for _, b := range slices.Concat([]*facts.Acquisition{a}, others) {
 		if !b.Held() {
 			continue
 		}
@@ -185,16 +271,20 @@ func (s *schedule) sourceOfHold(o *origins, a *facts.Acquisition) *checker.Sourc
 			end = len(s.History.Events)
 		}
 		for _, i := range slices.Backward(s.commandsOf(b.Client, b.DoneIndex, end)) {
-			if isRenewal := o.during[i] == "" || o.during[i] == history.Extend; isRenewal && o.stacks[i] != nil {
-				return o.ofCommand("renewal at", i)
+			if s.isRenewal(o, i) {
+				return o.ofCommand(renewalAt, i)
 			}
 		}
 	}
-	source := s.sourceOfCall(o, lockCall{name: history.Acquire, client: a.Client, from: a.InvokeIndex, to: a.DoneIndex})
+	source := s.sourceOfCall(o, acquireOf(a))
 	if source.Note == "" {
 		source.Label = keySetAt
 	}
 	return source
+}
+
+func acquireOf(a *facts.Acquisition) lockCall {
+	return lockCall{name: history.Acquire, client: a.Client, from: a.InvokeIndex, to: a.DoneIndex}
 }
 
 // commandsOf returns the commands of a client between two events.
@@ -223,14 +313,4 @@ func (o *origins) whyNot(i int) string {
 	}
 	return cmp.Or(o.silent,
 		"the Redis client wrote on a goroutine of its own, and no single line of the lock waited for it.")
-}
-
-// firstSentIn returns the first command with a stack that was sent during a kind of call, or -1.
-func (o *origins) firstSentIn(call string, events []history.Event) int {
-	for i := range events {
-		if o.during[i] == call && o.stacks[i] != nil {
-			return i
-		}
-	}
-	return -1
 }
