@@ -139,7 +139,8 @@ func (l flawedLock) acquireRenewed(ctx context.Context, token string) (impl.Leas
 	}}, nil
 }
 
-func TestFixesCureTheirFindings(t *testing.T) {
+// The table in tests/verdicts has a lock for every Fix. These locks once got the title or the Fix of another flaw.
+func TestFixesCureUnusualLocks(t *testing.T) {
 	const keysLost = "name: keys-lost\nabout: All nodes lose the key in long work.\ntopology: independent\n" +
 		"nodes: 3\nclients: 2\nworkload: {hold: 1.5ttl}\nlength: 2ttl\n" +
 		"nemesis: [{when: {op: acquire, type: ok, nth: 1, after: 0.1ttl}, flush: {node: [nodes]}}]"

@@ -36,15 +36,15 @@ func (v violation) describeForeign(d checks.Description) (title, fix string) {
 	overwrites := v.Kind == checker.ForeignOverwrite || v.Kind == checker.Overwritten
 	switch {
 	case v.command() != nil && v.command().Compares:
-		return title, "Use IFEQ with exactly this acquisition's token as the condition of the command."
+		return title, checks.FixIfEqual
 	case v.scripted() && overwrites:
-		return title, "Make the script write the key only if it is absent or holds exactly this acquisition's token."
+		return title, checks.FixScriptWrite
 	case v.scripted() && v.Kind == checker.ForeignExtend:
-		return title, "Make the script set the expiry only if the key holds exactly this acquisition's token."
+		return title, checks.FixScriptExpiry
 	case v.scripted():
-		return title, "Make the script delete the key only if it holds exactly this acquisition's token."
+		return title, checks.FixScriptDelete
 	case overwrites && operation != history.Acquire: // NX would not do for a renewal
-		return title, "Compare the token and write the key in one script."
+		return title, checks.FixCompareAndWrite
 	}
 	return title, d.Fix
 }
@@ -59,25 +59,33 @@ func (v violation) describeStaleRelease(d checks.Description, holder *facts.Acqu
 		if v.History.Events[call].Op.F != history.Release {
 			return titleOwnKey, ""
 		}
-		return "", d.Fix
+		return "", v.freshTokenAdvice(d)
 	}
 	// A request that is older than the grant needs a fault that began before the grant.
 	delayed := v.HeldUp(command.Client, command.Node, holder.Done)
 	extending := v.operation() == history.Extend
 	switch {
 	case extending && !delayed && command.Owner == "":
-		fix = "Do not delete the key in extend, not even after an error: the holder relies on it until its lease ends."
+		fix = checks.FixExtendKeepsKey
 		if v.InvalidExtendTTL {
-			fix = "Reject an extension by less than a millisecond: an expiry of zero or less deletes the key."
+			fix = checks.FixRejectExtension
 		}
 		return "extend deletes the key of a valid lease", fix
 	case v.reusesToken(holder) && (delayed || !extending):
-		return "", d.Fix
+		return "", v.freshTokenAdvice(d)
 	case delayed && !extending && command.Owner == "":
 		return "a delayed delete removes a later grant to the same client",
-			"A delete must match only the attempt that it belongs to: use a new token for each attempt, retries included."
+			checks.FixTokenPerAttempt
 	}
 	return titleOwnKey, ""
+}
+
+// freshTokenAdvice returns the advice for a reused token, unless nested holds share theirs by design.
+func (v violation) freshTokenAdvice(d checks.Description) string {
+	if v.History.Header.Reentrant {
+		return ""
+	}
+	return d.Fix
 }
 
 // reusesToken reports whether another acquisition had the same token as a.
