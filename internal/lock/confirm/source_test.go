@@ -155,7 +155,8 @@ func TestARenewerThatOutlivesItsHoldNamesTheRelease(t *testing.T) {
 	}}
 	found := checker.Found{Kind: checker.AfterRelease, Roles: checker.Roles{checker.RoleCommand: 5}}
 	s := &schedule{Facts: facts.Gather(h), violation: violation{Found: found}, culprit: 5}
-	got := s.source(&origins{stacks: map[int]callStack{3: {{"lock.go", 30, "Unlock"}}, 5: {{"lock.go", 50, "renew"}}}})
+	stacks := map[int]callStack{3: {{"lock.go", 30, "Unlock"}}, 5: {{"lock.go", 50, "renew"}}}
+	got := s.source(&origins{stacks: stacks, during: callsDuring(h.Events)})
 	if got.Calls[0] != "lock.go:50 renew" || !strings.Contains(got.Note, "lock.go:30 Unlock") {
 		t.Errorf("%+v", got)
 	}
