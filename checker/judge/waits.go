@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// This file tells a waiter that polls from one that has missed a free lock.
+// This file distinguishes a waiter that polls from one that has missed a free lock.
 
 // severalTTLs is the longest wait for a free lock that a leftover key and a poll can explain together.
 const severalTTLs = 3
