@@ -130,6 +130,8 @@ func TestTheTable(t *testing.T) {
 		"release-retried":             {"reference": ok},
 		"one-refused-renewal":         {"watchdog": over, "reference": ok},
 		"reset-during-acquire":        {"reference": ok},
+		"release-cut-off":             {"reference": ok},
+		"waiter-cut-off":              {"reference": ok},
 		"reentry":                     {"reentrant": ok, "watchdog": ok, "service": ok},
 		"fair-queue-crashed-waiter":   {"fair": ok},
 		"fair-queue-impatient":        {"fair": ok},

@@ -14,6 +14,8 @@ func TestScenariosThatStandInForTheSearch(t *testing.T) {
 	renews := []string{impl.AbilityRenews}
 	for name, lock := range map[string]impl.Spec{
 		"reset-during-acquire": {Store: "zookeeper"},
+		"release-cut-off":      {Store: "postgres"},
+		"waiter-cut-off":       {Store: "etcd", Abilities: renews},
 		"one-refused-renewal":  {NeedsServers: true, Abilities: renews},
 	} {
 		if !slices.Contains(Scenarios(lock), name) || slices.Contains(Scenarios(impl.Spec{Abilities: renews}), name) {

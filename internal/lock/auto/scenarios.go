@@ -82,7 +82,8 @@ func Scenarios(lock impl.Spec) []string {
 	fenced := slices.Contains(lock.Abilities, impl.AbilityFence)
 	add(!fenced && lock.Kind == impl.KindMutex, "kleppmann-gc-pause")
 	add(!lock.Quorum, "release-fails", judge.SecondReleaseScenario)
-	add(lock.Store != "", "reset-during-acquire")
+	add(lock.Store != "", "reset-during-acquire", judge.ReleaseCutOffScenario)
+	add(lock.Store != "" && slices.Contains(lock.Abilities, impl.AbilityRenews), "waiter-cut-off")
 	isOnOneRealRedis := lock.Store == "" && lock.NeedsServers && !lock.Quorum
 	add(isOnOneRealRedis && slices.Contains(lock.Abilities, impl.AbilityRenews), "one-refused-renewal")
 	add(fenced, "kleppmann-fencing")
