@@ -89,13 +89,15 @@ func encodeLine(v any) ([]byte, error) {
 // checkOnePart returns an error unless exactly one part of the event is set.
 func (e *Event) checkOnePart() error {
 	parts := 0
-	for _, set := range []bool{e.Op != nil, e.Nemesis != nil, e.Server != nil, e.Resource != nil, e.Stall != nil} {
+	for _, set := range []bool{
+		e.Op != nil, e.Nemesis != nil, e.Server != nil, e.Resource != nil, e.Stall != nil, e.Entry != nil,
+	} {
 		if set {
 			parts++
 		}
 	}
 	if parts != 1 {
-		return fmt.Errorf("an event must have exactly one of op, nemesis, server, resource and stall; this one has %d", parts)
+		return fmt.Errorf("an event must have exactly one of op, nemesis, server, resource, stall and entry; this one has %d", parts)
 	}
 	return nil
 }

@@ -162,7 +162,7 @@ type Coverage struct {
 	Redirects bool `json:"redirects,omitempty"`
 }
 
-// Event is one line after the header. Exactly one of the five parts is set.
+// Event is one line after the header. Exactly one of the six parts is set.
 type Event struct {
 	// T is nanoseconds since the start of the run on its monotonic clock
 	// (virtual time in the simulator).
@@ -172,6 +172,7 @@ type Event struct {
 	Server   *Server   `json:"server,omitempty"`
 	Resource *Resource `json:"resource,omitempty"`
 	Stall    *Stall    `json:"stall,omitempty"`
+	Entry    *Entry    `json:"entry,omitempty"`
 }
 
 // Type is the type of a client event, as in Jepsen.

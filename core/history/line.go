@@ -27,6 +27,10 @@ func appendEvent(b []byte, e *Event) []byte {
 		o.open("stall")
 		o.stall(e.Stall)
 	}
+	if e.Entry != nil {
+		o.open("entry")
+		o.entry(e.Entry)
+	}
 	return append(o, '}')
 }
 
@@ -115,6 +119,14 @@ func (o *object) stall(v *Stall) {
 	o.number("for_ns", int64(v.For))
 	o.number("lost_ns", int64(v.Lost))
 	o.number("longest_ns", int64(v.Longest))
+	o.close()
+}
+
+func (o *object) entry(v *Entry) {
+	o.text("change", v.Change)
+	o.textIfAny("key", v.Key)
+	o.textIfAny("client", v.Client)
+	o.textIfAny("session", v.Session)
 	o.close()
 }
 

@@ -146,6 +146,8 @@ func (f *validator) event(e *Event) {
 		f.resource(e.Resource)
 	case e.Stall != nil:
 		f.stall(e.Stall)
+	case e.Entry != nil:
+		f.entry(e.Entry)
 	}
 }
 

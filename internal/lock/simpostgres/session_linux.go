@@ -15,6 +15,7 @@ type session struct {
 	// one order, which so determines the IDs of the sessions.
 	server   io.WriteCloser
 	isClosed bool
+	rows     rowReader
 }
 
 // whenResponsive calls f now, or after a stall, unless the server has died or failed.
@@ -47,6 +48,12 @@ func (s *session) Serve(r sim.Request) {
 }
 
 func (s *session) receive(reply []byte, isEnd bool) {
+	reply, changes := s.rows.read(reply)
+	if report := s.world.cfg.OnEntry; report != nil {
+		for i := range changes {
+			report(&changes[i])
+		}
+	}
 	s.client.Send(reply, nil)
 	if isEnd {
 		s.client.Close()

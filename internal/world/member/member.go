@@ -1,5 +1,5 @@
-// Package member asks a server of etcd or ZooKeeper for its part in the ensemble. It needs only a
-// connection and no goroutine, so it works in real time and in virtual time.
+// Package member asks a server of etcd or ZooKeeper for its part in the ensemble, and follows the keys of etcd.
+// It needs only a connection and no goroutine, so it works in real time and in virtual time.
 package member
 
 import (

@@ -57,7 +57,7 @@ type Config struct {
 	OnPromoted func(old, promoted string, at time.Time)
 }
 
-// Ensemble describes the servers of a store other than Redis. They have no trace, and their
+// Ensemble describes the servers of a store other than Redis. They have no trace of commands, and their
 // requests are not parsed. A value must be comparable.
 type Ensemble interface {
 	// WithTTL returns the ensemble for leases of that duration, or why it cannot run here. A duration that

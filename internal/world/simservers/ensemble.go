@@ -105,8 +105,7 @@ func (s *server) status(t cluster.Topology) (member.Status, error) {
 	if !s.responds() || !s.listens(s.port) {
 		return member.Status{}, errUnresponsive
 	}
-	c := &directConn{server: s}
-	c.socket = s.connect(&c.control, ownPort)
+	c := s.dialDirect()
 	defer c.close()
 	return member.Ask(t, c)
 }
@@ -115,6 +114,12 @@ func (s *server) status(t cluster.Topology) (member.Status, error) {
 type directConn struct {
 	control
 	server *server
+}
+
+func (s *server) dialDirect() *directConn {
+	c := &directConn{server: s}
+	c.socket = s.connect(&c.control, ownPort)
+	return c
 }
 
 func (c *directConn) Write(b []byte) (int, error) {

@@ -96,6 +96,9 @@ func (s *session) execute(r sim.Request) {
 	x := &execution{Request: r, session: s}
 	n.current = x
 	defer func() { n.current = nil }()
+	if keys := n.world.keys; keys != nil {
+		keys.noteRequest(s.peer.Client(), r.Raw)
+	}
 	if n.stream == nil {
 		n.write(s.socket, []byte(r.Raw))
 		return

@@ -31,6 +31,8 @@ type node struct {
 	// stream is nil for a sentinel and in an ensemble, and monitor until its connection is open.
 	stream  *redistrace.Node
 	monitor *monitor
+	// watch is the connection on which a member of etcd reports its changes, once it is open.
+	watch *keyWatch
 	// stale means that the node's keys may have changed without a trace.
 	stale           bool
 	replica, synced bool
@@ -75,6 +77,9 @@ func (w *World) addNodes() {
 		w.nodes = append(w.nodes, n)
 	}
 	w.primary = w.nodes[0]
+	if w.cfg.Topology == cluster.Etcd && w.cfg.OnEntry != nil {
+		w.keys = newEtcdKeys()
+	}
 }
 
 // wall returns the time on the node's wall clock.
@@ -167,6 +172,9 @@ func (w *World) observe() {
 		if n.stream != nil && (n.monitor == nil || n.monitor.socket.closed) {
 			n.attach()
 			w.net.err = cmp.Or(w.net.err, n.configureErrors()) // it may have restarted
+		}
+		if w.keys != nil {
+			n.observeKeys()
 		}
 		if !n.logged {
 			continue
