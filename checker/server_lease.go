@@ -14,6 +14,8 @@ const (
 	Deleted      = "deleted"
 	Overwritten  = "overwritten"
 	ExpiredEarly = "expired-early"
+	// EndedInQueue is a grant to a waiter whose key had ended behind another holder's.
+	EndedInQueue = "ended-in-queue"
 )
 
 var leaseKinds = map[string]string{
@@ -21,7 +23,7 @@ var leaseKinds = map[string]string{
 	facts.LapseOverwritten: Overwritten, facts.LapseExpired: ExpiredEarly,
 }
 
-var leaseGravity = []string{NeverThere, DataLost, Overwritten, Deleted, ExpiredEarly}
+var leaseGravity = []string{EndedInQueue, NeverThere, DataLost, Overwritten, Deleted, ExpiredEarly}
 
 // checkLease checks that during a guaranteed lease, while the holder believes in it, the token is
 // stored on the node, the primary, or a quorum of independent nodes. A lapse is a violation even
@@ -31,13 +33,18 @@ var leaseGravity = []string{NeverThere, DataLost, Overwritten, Deleted, ExpiredE
 //	2    the node restarts empty
 //	2.1  nobody else asks: exclusion holds, by luck, and the lease does not
 func checkLease(f evidence) Result {
-	if why := f.Untraced(); why != "" && !f.Complete() {
+	if why := f.Untraced(); why != "" && !f.Complete() && !f.HasClaims() {
 		return Result{Verdict: Unknown, Reason: why + ", so the tokens on the nodes are unknown"}
 	}
 	r := Result{Verdict: Pass, Applies: true}
 	var found []Found
 	judged, unknown := 0, 0
 	for _, a := range f.Holds() {
+		if a.Claim != nil && a.Claim.Behind != nil {
+			judged++
+			found = append(found, f.endedInQueue(a)...)
+			continue
+		}
 		if len(a.Guaranteed) == 0 && f.Baseless(a) != "" && len(a.Belief) > 0 {
 			judged++
 			found = append(found, f.lapseViolation(a, a.Lapses[0], a.Done))
@@ -46,7 +53,7 @@ func checkLease(f evidence) Result {
 		if len(a.Guaranteed) == 0 {
 			continue
 		}
-		if a.Alias == "" && len(a.Lapses) == 0 {
+		if a.Alias == "" && a.Claim == nil && len(a.Lapses) == 0 {
 			unknown++
 			continue
 		}
@@ -58,8 +65,24 @@ func checkLease(f evidence) Result {
 	r.Figures = map[string]float64{"judged": float64(judged), "token_unknown": float64(unknown), "fallen": float64(len(found))}
 	if judged == 0 {
 		r.Verdict, r.Reason = Unknown, "no granted acquisition's token was seen on a node"
+		r.Applies = !f.HasClaims() // the other checks judge such a lock as they do without its keys
 	}
 	return r.withViolations(found, leaseGravity)
+}
+
+// endedInQueue describes a grant to a waiter that had lost its place. A notice of the loss does not undo the grant,
+// because it races with the caller's work. A grant that reports its end as past misleads nobody.
+func (f evidence) endedInQueue(a *facts.Acquisition) []Found {
+	if f.reportedEnd(a) <= a.Done {
+		return nil
+	}
+	ended := a.Claim.EndIndex
+	return []Found{{
+		Kind: EndedInQueue, Ops: []int{ended, a.DoneIndex}, suspects: f.Blame(a.Invoked, a.Claim.To),
+		Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: ended, RoleAnswer: a.DoneIndex},
+		Summary: fmt.Sprintf("%s was told at %s that it holds %s, but %s.",
+			a.Client, f.At(a.Done), f.TheLock(a.Lock), f.Baseless(a)),
+	}}
 }
 
 // firstLapse returns the first lapse within both a guaranteed lease and a belief.

@@ -46,7 +46,8 @@ type Check struct {
 // suspicions lists, by check, the kinds that are inferred from the keys on a server. The
 // predicted harm may not occur if a lock uses its keys in an unusual way. Nil means all kinds.
 var suspicions = map[string][]string{
-	Lease: nil, Ownership: nil, Continuity: nil, TTL: nil, Orphans: nil, LossNotice: nil,
+	Ownership: nil, Continuity: nil, TTL: nil, Orphans: nil, LossNotice: nil,
+	Lease:    {"never-there", "data-lost", "overwritten", "deleted", "expired-early"},
 	Validity: {"too-late"},
 	Answers:  {"no-but-kept", "no-but-quorum", "yes-but-gone", "yes-but-kept"},
 	Liveness: {"no-ttl-key"},
@@ -129,7 +130,7 @@ var table = []Check{
 	{Linearizability, "the operations are linearizable for a lock with leases and owners",
 		[]string{"not-linearizable", "refused-free", "held-too-short"}, gravityModel},
 	{Lease, "the nodes store a holder's token throughout its guaranteed lease",
-		[]string{"never-there", "data-lost", "overwritten", "deleted", "expired-early"}, gravityLease},
+		[]string{"never-there", "data-lost", "overwritten", "deleted", "expired-early", "ended-in-queue"}, gravityLease},
 	{Ownership, "a command only changes a key that has its own acquisition's token",
 		[]string{"foreign-delete", "foreign-overwrite", "stale-release", "foreign-extend", "shared-token"}, gravityOwner},
 	{Continuity, "a successful extend means that the lock was held without interruption",
@@ -148,7 +149,7 @@ var table = []Check{
 		[]string{
 			"no-but-kept", "no-but-quorum", "no-but-valid", "yes-but-gone", "yes-but-kept", "no-but-deleted",
 			"gave-up-early", "null-dereference", "never-valid", "never-extends", "never-advances", "never-releases",
-			"yes-after-error", "no-but-extended", "yes-but-used-up",
+			"yes-after-error", "no-but-extended", "yes-but-used-up", "no-but-held", "no-inside-lease",
 		}, gravityOther},
 	{Deadline, "every call returns soon after its deadline",
 		[]string{"never-returned", "late-return"}, gravityOther},

@@ -48,6 +48,10 @@ func (t *Trace) Overstays(holds []*facts.Acquisition) (all []Overstay) {
 
 func (t *Trace) overstay(a *facts.Acquisition, ended, seen, until int64) Overstay {
 	o := Overstay{Acquisition: a, Ended: ended, EndedBy: ended, Until: until}
+	if a.Claim != nil && a.Claim.HasSession {
+		// A client may give its session up long before the key ends, because an election prolongs every lease.
+		o.Ended = min(ended, a.LeaseStart+t.ttl-int64(float64(t.ttl)*t.History.Header.Drift))
+	}
 	switch {
 	case a.Alias != "":
 	case t.renews():

@@ -28,6 +28,8 @@ func (t *Trace) lossesInHold(a *facts.Acquisition, at int64) Evidence {
 	ended = max(ended, a.LeaseEnd)
 	w := window{from: a.LeaseStart, certain: a.Done, to: at, gain: ended - at, what: a.Client + "'s lock"}
 	switch {
+	case a.Claim != nil && a.Claim.HasSession && a.Claim.To > at: // the servers still had it
+		return Evidence{}
 	case t.mayBeSession() && t.BrokenConnection(a, at) != nil: // a session has no expiry that a clock could reach
 		return Evidence{}
 	case t.renews(): // its renewals are invisible too

@@ -25,6 +25,8 @@ func (s *schedule) describe(g *group) checker.Step {
 		step.What = s.describeOp(g.shown) + text.Times(len(g.events))
 	case e.Resource != nil:
 		step.What = describeAccess(e.Resource)
+	case e.Entry != nil:
+		step.Who, step.What = cmp.Or(e.Entry.Client, "store"), s.describeEntry(g.shown)
 	case e.Nemesis != nil:
 		step.Who, step.What = s.describeFault(g.shown)
 	case e.Server != nil:
@@ -93,6 +95,20 @@ func (s *schedule) describeServer(i int, where string) string {
 		text += " -> " + shorten(reply, 12)
 	}
 	return text + ", " + s.effect(t, whose)
+}
+
+// describeEntry describes the end of a key in etcd or of a row in PostgreSQL.
+func (s *schedule) describeEntry(i int) string {
+	e, whose := s.History.Events[i].Entry, "the key"
+	for _, a := range s.involved {
+		if a.Claim != nil && a.Claim.EndIndex == i {
+			whose = a.Client + "'s key"
+		}
+	}
+	if e.Change == history.EntryExpired {
+		return fmt.Sprintf("%s %s ends with its session", whose, shorten(e.Key, 24))
+	}
+	return fmt.Sprintf("deletes %s %s", whose, shorten(e.Key, 24))
 }
 
 var serverEvents = map[string]string{
