@@ -57,8 +57,10 @@ func TestALiveSessionGuaranteesItsLease(t *testing.T) {
 		note(6, "c1", history.Worked, 1))
 	try(t, checks.Exclusion, []trial{
 		twoHolders("the key is there", Broken, inStore("etcd", holds, rival)),
-		twoHolders("the session has expired", Overrun, inStore("etcd", holds, ends(15, history.EntryExpired, "c1"), rival)),
-		twoHolders("changes may be missing", Overrun, inStore("etcd", holds, entry(9, history.EntryUnknown, "", "", ""), rival)),
+		twoHolders("the session has expired", Overrun,
+			inStore("etcd", holds, ends(15, history.EntryExpired, "c1"), rival)),
+		twoHolders("changes may be missing", Overrun,
+			inStore("etcd", holds, entry(9, history.EntryUnknown, "", "", ""), rival)),
 		twoHolders("either of two keys may be the lock", Overrun, inStore("etcd", twoKeys, rival)),
 		twoHolders("a key of an unknown client may be the lock", Overrun, inStore("etcd", stranger, rival)),
 		twoHolders("a row outlives its lease", Overrun, inStore("postgres", inRow, rival)),
@@ -77,6 +79,7 @@ func TestLeaseOnOtherStores(t *testing.T) {
 		return join(invoke(t, "c1", release, 1), ends(t+0.01, history.EntryDeleted, "c1"), ok(t+0.02, "c1", release, 1))
 	}
 	expires, enters := ends(12, history.EntryExpired, "c2"), ok(30, "c2", acquire, 2)
+	rejoins := entry(20, history.EntryPut, "q/new", "c2", "new")
 	try(t, checks.Lease, []trial{
 		{name: "a waiter's turn comes", want: Pass, history: inStore("etcd", waits, leaves(29), enters)},
 		{
@@ -89,7 +92,7 @@ func TestLeaseOnOtherStores(t *testing.T) {
 		},
 		{
 			name: "it has queued again", want: Pass,
-			history: inStore("etcd", waits, expires, entry(20, history.EntryPut, "q/new", "c2", "new"), leaves(29), enters),
+			history: inStore("etcd", waits, expires, rejoins, leaves(29), enters),
 		},
 		{
 			name: "its lease is reported to be over", want: Pass,
@@ -103,7 +106,10 @@ func TestLeaseOnOtherStores(t *testing.T) {
 			name: "a holder's key is deleted", want: Violation, kind: Deleted, ops: []int{2, 5},
 			history: inStore("etcd", waits, ends(3, history.EntryDeleted, "c1"), note(4, "c1", history.Worked, 1)),
 		},
-		{name: "ZooKeeper reports no keys", want: Unknown, skipped: true, history: inStore("zookeeper", grant(1, "c1", 1))},
+		{
+			name: "ZooKeeper reports no keys", want: Unknown, skipped: true,
+			history: inStore("zookeeper", grant(1, "c1", 1)),
+		},
 	})
 }
 
@@ -129,7 +135,8 @@ func TestRefusedReleaseOnOtherStores(t *testing.T) {
 		wrong("the release may have freed the row", EarlyNo, inStore("postgres", holds, refused(1, renews), end)),
 		wrong("the release deletes the row", EarlyNo,
 			inStore("postgres", holds, refused(1, row(1.05, history.EntryDeleted, "c1")), end)),
-		wrong("a renewed lease", NoButHeld, inStore("postgres", holds, row(19, history.EntryPut, "c1"), refused(20), end)),
+		wrong("a renewed lease", NoButHeld,
+			inStore("postgres", holds, row(19, history.EntryPut, "c1"), refused(20), end)),
 		wrong("a rival waits on ZooKeeper", NoButHeld, inStore("zookeeper", grant(0.1, "c1", 1), refused(1), waits)),
 		wrong("a rival gets it on ZooKeeper", EarlyNo,
 			inStore("zookeeper", grant(0.1, "c1", 1), refused(1), grant(2, "c2", 2), end)),

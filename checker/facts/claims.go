@@ -109,7 +109,8 @@ func (f *Facts) findClaims() {
 	}
 }
 
-// claimOf returns nil unless the last attempt of an acquire has written exactly one key. Of two, either may be the lock.
+// claimOf returns nil unless the last attempt of an acquire has written exactly one key.
+// Of two, either may be the lock.
 func (f *Facts) claimOf(l *entryLog, a *Acquisition, limit int) *Claim {
 	if len(l.puts("", a.InvokeIndex, a.DoneIndex)) > 0 {
 		return nil

@@ -117,7 +117,8 @@ func TestALockThatACutOffReleaseBlocksFailsTheSuite(t *testing.T) {
 			Violations: []checker.Found{{Kind: c.kind, Severity: checks.Bug}},
 		}}}
 		report := &Report{Mode: ModeAuto}
-		if _, isTolerated := report.secondReleaseGap(&Case{Scenario: c.scenario, Run: run}); isTolerated != c.isTolerated {
+		_, isTolerated := report.secondReleaseGap(&Case{Scenario: c.scenario, Run: run})
+		if isTolerated != c.isTolerated {
 			t.Errorf("%s in %s: tolerated = %v", c.kind, c.scenario, isTolerated)
 		}
 	}

@@ -97,7 +97,8 @@ func (e *Event) checkOnePart() error {
 		}
 	}
 	if parts != 1 {
-		return fmt.Errorf("an event must have exactly one of op, nemesis, server, resource, stall and entry; this one has %d", parts)
+		return fmt.Errorf("an event must have exactly one of op, nemesis, server, resource, stall and entry; "+
+			"this one has %d", parts)
 	}
 	return nil
 }

@@ -2,7 +2,8 @@
 // time and reproducibly. It needs Linux.
 //
 // Package sim simulates the clients and their links, and the packages database and realnet run the
-// server, one session at a time. This package joins them, and adds the faults of the server and the changes of its rows.
+// server, one session at a time. This package joins them, and adds the faults of the server.
+// It also reports the committed changes of rows.
 //
 // A [Provider] creates an empty database once. Each run starts a server on a copy of it, and no server runs between two
 // runs.
