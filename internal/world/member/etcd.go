@@ -60,7 +60,8 @@ func call(conn io.ReadWriter, method string) ([]byte, error) {
 	var s stream
 	for r, chunk := io.LimitReader(conn, maxAnswer), make([]byte, 1024); !s.hasEnded; {
 		n, err := r.Read(chunk)
-		if s.add(chunk[:n]); err != nil && !s.hasEnded {
+		s.add(chunk[:n])
+		if err != nil && !s.hasEnded {
 			return nil, fmt.Errorf("etcd did not answer %s: %w", method, err)
 		}
 	}
