@@ -58,8 +58,9 @@ func (c cure) checkCured(t *testing.T, cured finding, run judge.Run) {
 		}
 	}
 	check, _, _ := strings.Cut(c.finding, ":")
-	// These two have a result only where something is wrong.
-	isImplied := check == checks.Conduct || check == checks.Independence
+	// These have a result only where something is wrong.
+	isAnswerOnEtcd := check == checks.Answers && c.onEtcd != noFlaw
+	isImplied := check == checks.Conduct || check == checks.Independence || isAnswerOnEtcd
 	isConclusive := func(r checker.Result) bool {
 		return r.Verdict != checker.Unknown && (r.Name == check || isImplied && r.Name == checks.Exclusion)
 	}
@@ -104,6 +105,8 @@ func (c cure) runs(t *testing.T, all table) (before, after judge.Run) {
 	case c.endsProcess:
 		_, before = replayWithRun(t, known.Entry{Lock: c.lock}, known.Witness{Scenario: c.scenario}, nil)
 		return before, runIn(t, builtIn(t, c.fixedLock), fixedScenario)
+	case c.onEtcd != noFlaw:
+		return runOnEtcd(t, c.onEtcd, c.scenario), runOnEtcd(t, noFlaw, c.scenario)
 	case c.lock != "":
 		return runIn(t, builtIn(t, c.lock), c.scenario), runIn(t, builtIn(t, c.fixedLock), fixedScenario)
 	}

@@ -22,6 +22,8 @@ type cure struct {
 	lock, fixedLock string
 	design          flawed.Design
 	flaw            flawed.Flaw
+	// onEtcd selects the queue lock on etcd, with that flaw and without it.
+	onEtcd queueFlaw
 
 	// scenario is a built-in name, or the settings of a scenario. fixedScenario replaces it for the cured lock,
 	// where the advice is about the servers or the resource.
@@ -29,6 +31,14 @@ type cure struct {
 	// endsProcess marks a lock that cannot run in the test's own process.
 	endsProcess bool
 }
+
+type queueFlaw int
+
+const (
+	noFlaw queueFlaw = iota
+	trustsItsKey
+	releasesByVersion
+)
 
 // The designs of the flawed locks, other than the plain one.
 var (
@@ -120,6 +130,7 @@ var ownerCures = []cure{
 }
 
 var acquireCures = []cure{
+	{finding: "lease: ended-in-queue", onEtcd: trustsItsKey, scenario: "waiter-cut-off"},
 	{finding: "conduct: exit", lock: "unruly-exits", fixedLock: "basic", scenario: "node-refuses", endsProcess: true},
 	{
 		finding: "conduct: hang", lock: "unruly-waits-for-ever", fixedLock: "basic",
@@ -223,6 +234,10 @@ var leaseCures = []cure{
 }
 
 var releaseCures = []cure{
+	{
+		finding: "answers: no-but-held", onEtcd: releasesByVersion,
+		scenario: briefly + "workload: {hold: 0.4ttl, windows: [{to: 0.05ttl, hold: 0.05ttl}]}",
+	},
 	{finding: "answers: yes-but-gone", entry: "mutant/refused-release-is-yes"},
 	{finding: "answers: no-but-deleted", entry: "mutant/release-judged-by-exists"},
 	{finding: "answers: yes-but-kept", design: quorum, flaw: flawed.ReleasesOneNode, scenario: threeNodes + briefly},

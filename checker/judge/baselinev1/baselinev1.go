@@ -29,12 +29,15 @@ func Migrate(schema string, entries []judge.Finding) {
 }
 
 // NewerRuns returns the runs that a baseline with the given schema could not know, even if it has no entry. When v1 was
-// written, no run gave a quorum lock several threads.
+// written, no run gave a quorum lock several threads, or cut off a release or a waiter on another store than Redis.
 func NewerRuns(schema string) []judge.NewerRuns {
 	if schema != Schema {
 		return nil
 	}
-	return []judge.NewerRuns{{Scenario: "quorum-threads"}, {Scenario: "thread of a quorum lock"}}
+	return []judge.NewerRuns{
+		{Scenario: "quorum-threads"}, {Scenario: "thread of a quorum lock"},
+		{Scenario: judge.ReleaseCutOffScenario}, {Scenario: "waiter-cut-off"},
+	}
 }
 
 // entry is an entry of v1 without its lock.
