@@ -33,4 +33,7 @@ func (f *validator) entry(e *Entry) {
 	if !slices.Contains([]string{EntryPut, EntryDeleted, EntryExpired, EntryUnknown}, e.Change) {
 		f.problem("the change %q is not one of put, deleted, expired and unknown", e.Change)
 	}
+	if e.Key == "" && e.Change != EntryUnknown {
+		f.problem("an entry event names no key")
+	}
 }

@@ -25,7 +25,8 @@ func (f *ForeignWrite) Error() string {
 		request += fmt.Sprintf(" %.200q", f.Key)
 	}
 	return fmt.Sprintf("the lock sends %s, which was refused: on an existing server it may change only keys that "+
-		"contain the name that it is given. Build its keys from that name, or use --on process", request)
+		"contain the name that it is given, in the given database, and with commands that can change nothing else. "+
+		"Build its keys from that name, or use --on process", request)
 }
 
 // buildGuards starts a relay in front of each existing server, which ends the run at the first [ForeignWrite].
@@ -55,7 +56,7 @@ func guardKeys(server Existing, mark string, refuse func(*ForeignWrite)) *proxie
 	return &proxies.Guard{
 		Addr: server.Addr, TLS: server.Options(server.Addr).TLSConfig,
 		Allow: func(args []string) []string {
-			if !isAllowed(foreignWrite(args, mark)) {
+			if !isAllowed(foreignWrite(args, mark, server.DB)) {
 				return nil
 			}
 			return scripts.rewrite(args)
@@ -64,9 +65,9 @@ func guardKeys(server Existing, mark string, refuse func(*ForeignWrite)) *proxie
 	}
 }
 
-// harmless are the commands and subcommands that change no data. All others count as writes, also the unknown ones.
+// harmless are the commands and subcommands that change no data.
 var harmless = strings.Fields(`
-	HELLO AUTH SELECT PING ECHO QUIT RESET INFO ROLE TIME COMMAND READONLY READWRITE WAIT WAITAOF
+	HELLO AUTH PING ECHO QUIT RESET INFO ROLE TIME COMMAND READONLY READWRITE WAIT WAITAOF
 	MULTI EXEC DISCARD WATCH UNWATCH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE PUNSUBSCRIBE SSUBSCRIBE SUNSUBSCRIBE PUBSUB
 	CLIENT|ID CLIENT|INFO CLIENT|LIST CLIENT|SETNAME CLIENT|GETNAME CLIENT|SETINFO CLIENT|TRACKING CLIENT|CACHING
 	CLIENT|MAINT_NOTIFICATIONS CLIENT|CAPA CLIENT|NO-EVICT CLIENT|NO-TOUCH CLIENT|REPLY CONFIG|GET SCRIPT|LOAD
@@ -75,13 +76,27 @@ var harmless = strings.Fields(`
 	HGET HMGET HGETALL HEXISTS HLEN HKEYS HVALS LLEN LINDEX LRANGE SCARD SISMEMBER SMEMBERS
 	ZCARD ZCOUNT ZRANK ZSCORE ZRANGE ZRANGEBYSCORE XLEN XRANGE XREVRANGE XREAD`)
 
-// foreignWrite returns nil if a request changes only keys that contain the mark.
-func foreignWrite(args []string, mark string) *ForeignWrite {
+// onFirstKey are the commands that can change only their first argument. A command that is neither here, nor harmless,
+// nor in [keySpans] is refused, because it may write anywhere, as SORT, MOVE and COPY can.
+var onFirstKey = strings.Fields(`
+	SET SETNX SETEX PSETEX GETSET GETDEL GETEX DELEX DELIFEQ APPEND SETRANGE GETRANGE SETBIT GETBIT BITCOUNT BITFIELD
+	INCR INCRBY INCRBYFLOAT DECR DECRBY EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TOUCH DUMP RESTORE
+	HSET HSETNX HMSET HDEL HINCRBY HINCRBYFLOAT HSTRLEN HSCAN HRANDFIELD HSETEX HGETEX HGETDEL HPERSIST
+	HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HTTL HPTTL HEXPIRETIME HPEXPIRETIME
+	LPUSH RPUSH LPUSHX RPUSHX LPOP RPOP LREM LSET LTRIM LINSERT LPOS SADD SREM SPOP SMISMEMBER SRANDMEMBER SSCAN
+	ZADD ZREM ZINCRBY ZPOPMIN ZPOPMAX ZREMRANGEBYSCORE ZREMRANGEBYRANK ZREMRANGEBYLEX ZMSCORE ZSCAN ZLEXCOUNT
+	ZREVRANK ZREVRANGE ZREVRANGEBYSCORE ZRANGEBYLEX ZREVRANGEBYLEX ZRANDMEMBER
+	SINTER SUNION SDIFF SINTERSTORE SUNIONSTORE SDIFFSTORE ZINTERSTORE ZUNIONSTORE ZDIFFSTORE ZRANGESTORE
+	XADD XDEL XTRIM XACK XCLAIM XAUTOCLAIM XPENDING PFADD`)
+
+// foreignWrite returns nil if a request changes only keys that contain the mark, in the given database.
+func foreignWrite(args []string, mark string, database int) *ForeignWrite {
 	name, rest := strings.ToUpper(args[0]), args[1:]
 	if write := unguardedScript(name, rest); write != nil {
 		return write
 	}
-	if isHarmless(name, rest) {
+	staysInDatabase := name == "SELECT" && slices.Equal(rest, []string{strconv.Itoa(database)})
+	if staysInDatabase || isHarmless(name, rest) {
 		return nil
 	}
 	isOwn := func(key string) bool { return strings.Contains(key, mark) }
@@ -91,10 +106,17 @@ func foreignWrite(args []string, mark string) *ForeignWrite {
 			return &ForeignWrite{name, key}
 		}
 	}
-	if !slices.ContainsFunc(rest, isOwn) {
+	if !isKnownWrite(name) || !slices.ContainsFunc(rest, isOwn) {
 		return &ForeignWrite{Command: name}
 	}
 	return nil
+}
+
+// isKnownWrite reports whether [keyArguments] returns all keys that a command can change.
+func isKnownWrite(name string) bool {
+	_, hasSpan := keySpans[name]
+	isSpecial := name == "PUBLISH" || name == "SPUBLISH" || name == "XREADGROUP"
+	return hasSpan || isSpecial || slices.Contains(onFirstKey, name)
 }
 
 func isHarmless(name string, rest []string) bool {
@@ -122,7 +144,7 @@ var keySpans = func() map[string]keySpan {
 		"BLPOP BRPOP BZPOPMIN BZPOPMAX": {last: -2, step: 1},
 		"XGROUP BITOP":                  {first: 1, last: 1, step: 1},
 
-		"RENAME RENAMENX COPY SMOVE LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH": {last: 1, step: 1},
+		"RENAME RENAMENX SMOVE LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH": {last: 1, step: 1},
 	} {
 		for name := range strings.FieldsSeq(names) {
 			spans[name] = span

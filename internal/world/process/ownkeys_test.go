@@ -26,13 +26,21 @@ func TestForeignWrite(t *testing.T) {
 		"FLUSHALL":                 "FLUSHALL ",
 		"EVAL":                     "EVAL ",
 
+		"select 3":                  "",
+		"SELECT 0":                  "SELECT 0",
+		"MOVE own:a 1":              "MOVE ",
+		"COPY own:a own:b DB 1":     "COPY ",
+		"SORT own:a STORE billing":  "SORT ",
+		"NEWCOMMAND own:a billing":  "NEWCOMMAND ",
+		"SUNIONSTORE own:a billing": "",
+
 		"FCALL release 1 own:a":             "FCALL release",
 		"EVAL _G.redis.call('x') 1 own:a":   "a script that uses _G ",
 		"SCRIPT LOAD loadstring(ARGV[1])()": "a script that uses loadstring ",
 		"EVAL return(LOCK_G) 1 own:a _G":    "",
 	} {
 		got := ""
-		if write := foreignWrite(strings.Fields(request), "own:"); write != nil {
+		if write := foreignWrite(strings.Fields(request), "own:", 3); write != nil {
 			got = write.Command + " " + write.Key
 		}
 		if got != want {

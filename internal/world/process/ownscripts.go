@@ -31,12 +31,12 @@ type scriptGuard struct {
 
 func newScriptGuard(mark string) *scriptGuard {
 	var b strings.Builder
-	b.WriteString("local redis, server, pcall, xpcall = (function(mark, harmless, spans) ")
+	b.WriteString("local redis, server, pcall, xpcall = (function(mark, harmless, onFirstKey, spans) ")
 	for line := range strings.Lines(preambleSource) { // one line, so that errors keep their line numbers
 		code, _, _ := strings.Cut(line, "--")
 		b.WriteString(strings.TrimSpace(code) + " ")
 	}
-	fmt.Fprintf(&b, "end)(%q, ' %s ', {", mark, strings.Join(harmless, " "))
+	fmt.Fprintf(&b, "end)(%q, ' %s ', ' %s ', {", mark, strings.Join(harmless, " "), strings.Join(onFirstKey, " "))
 	for _, name := range slices.Sorted(maps.Keys(keySpans)) {
 		span := keySpans[name]
 		fmt.Fprintf(&b, "%s = {%d, %d, %d, %t}, ", name, span.first, span.last, span.step, span.isCounted)

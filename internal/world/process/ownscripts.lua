@@ -1,5 +1,5 @@
--- The body of a function of mark, harmless and spans; see ownscripts.go. It returns replacements for the globals
--- redis, server, pcall and xpcall, with which a script can change only the keys that contain the mark.
+-- The body of a function of mark, harmless, onFirstKey and spans; see ownscripts.go. It returns replacements for the
+-- globals redis, server, pcall and xpcall, with which a script can change only the keys that contain the mark.
 local refusal
 
 local function hex(text)
@@ -16,7 +16,7 @@ local function isHarmless(name)
   return name == 'PUBLISH' or name == 'SPUBLISH' or harmless:find(' ' .. name .. ' ', 1, true)
 end
 
--- foreignKey returns the first key of a write that lacks the mark, '' if the write has no key, or nil.
+-- foreignKey returns the first key of a write that lacks the mark, '' if its keys are not known, or nil.
 local function foreignKey(name, rest)
   if isHarmless(name) or isHarmless(name .. '|' .. tostring(rest[1]):upper()) then return nil end
   local first, last, step, isCounted = unpack(spans[name] or {0, 0, 1})
@@ -29,7 +29,7 @@ local function foreignKey(name, rest)
     local key = tostring(rest[i + 1])
     if not key:find(mark, 1, true) then return key end
   end
-  if #rest == 0 and not spans[name] then return '' end
+  if not spans[name] and not onFirstKey:find(' ' .. name .. ' ', 1, true) then return '' end
 end
 
 local function guard(call)

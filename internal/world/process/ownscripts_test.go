@@ -70,6 +70,8 @@ func TestScriptsChangeOnlyTheirOwnKeys(t *testing.T) {
 			"redis.call('rename', KEYS[1], ARGV[1])":           "RENAME billing",
 			"redis.call('lmpop', 2, KEYS[1], ARGV[1], 'LEFT')": "LMPOP billing",
 			"redis.call('set', 7, KEYS[1])":                    "SET 7",
+			"redis.call('sort', KEYS[1], 'STORE', ARGV[1])":    "SORT ",
+			"redis.call('select', 1)":                          "SELECT 1",
 			"redis.call('flushall')":                           "FLUSHALL ",
 		} {
 			keys, loaded := []string{"own:a"}, redis.NewScript(script+" ")
