@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/lists"
+	"github.com/holdfast-io/holdfast/internal/app/facts"
 	"github.com/holdfast-io/holdfast/internal/app/finding"
+	"github.com/holdfast-io/holdfast/internal/app/format"
 )
 
 // Without an invariant, a search first judges only the locking. A second search then judges the same runs by the
@@ -58,6 +60,22 @@ func (d *driver) weighComparison(second *driver) {
 	}
 	d.program.model, e.coverage.Compared = second.program.model, more.coverage.Compared
 	e.untested = slices.DeleteFunc(e.untested, func(r reason) bool { return r.code == NoInvariant })
+}
+
+// noteIgnoredRefusal rules out a pass if nothing has judged the data, and a worker that was refused the lock has made
+// a write that holders make.
+func (d *driver) noteIgnoredRefusal() {
+	if !d.evidence.hasOmitted(NoInvariant) {
+		return
+	}
+	for _, o := range d.program.together {
+		f := facts.Examine(o.Trace, d.program.profile).Focused()
+		if write := f.WriteDespiteRefusal(); write != nil {
+			step := format.Shorten(write.Shown, format.RequestLength)
+			d.evidence.add(result{doubt: because(IgnoredRefusal, step).shownBy(o)})
+			return
+		}
+	}
 }
 
 // mayCompare reports whether the search has no invariant, and has runs that can be compared with serial runs.
