@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/app/trace"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/tests/internal/incidents"
 )
 
@@ -25,6 +26,7 @@ func withLiveWitness(stored []storedRun, live runnerFunc) runnerFunc {
 
 func TestLiveWitnesses(t *testing.T) {
 	eachPair(t, func(t *testing.T, p incidents.Pair) {
+		needs.Sampled(t, 4)
 		if p.Missed != "" {
 			return
 		}

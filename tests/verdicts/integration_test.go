@@ -5,6 +5,7 @@ package verdicts
 import (
 	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/known"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/scripted"
 )
@@ -28,7 +29,10 @@ func TestSoundDesigns(t *testing.T) {
 	for i, usages := range scripted.Designs() {
 		sample = append(sample, usages[i%len(usages)])
 	}
-	sample.each(t, sample.search)
+	sample.each(t, func(t *testing.T, e known.Entry) {
+		needs.Sampled(t, 3)
+		sample.search(t, e)
+	})
 }
 
 // searchSample searches the entries with these IDs.

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
@@ -20,6 +21,7 @@ func hadFault(kind plan.Kind) func(*judge.Report) bool {
 }
 
 func TestALongOutageOutlastsTheRetriesOfRedisPy(t *testing.T) {
+	needs.LongOnly(t, "its searches are costly")
 	const reminds = `
 import redis
 db = redis.Redis()

@@ -5,6 +5,7 @@ package needs
 import (
 	"context"
 	"flag"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"sync"
@@ -55,11 +56,20 @@ func MayUseDocker() bool { return tagged && os.Getenv(withoutDockerEnv) != "1" }
 // Long reports whether searches are to run in full, as with the build tag long.
 func Long() bool { return long }
 
-// LongOnly skips a costly row of a table unless the build tag long is set.
+// LongOnly skips a costly test or row of a table unless the build tag long is set.
 func LongOnly(t testing.TB, why string) {
 	t.Helper()
 	if !long {
 		t.Skip(`only in "make long": ` + why)
+	}
+}
+
+// Sampled skips all but about one in n rows of a large and costly table, unless the build tag long is set. A row's
+// name decides, so the sample is the same every time.
+func Sampled(t testing.TB, n uint32) {
+	t.Helper()
+	if crc32.ChecksumIEEE([]byte(t.Name()))%n != 0 {
+		LongOnly(t, "the other tiers run a sample of this table")
 	}
 }
 
