@@ -63,6 +63,7 @@ func TestBugsFromScratch(t *testing.T) {
 }
 
 func TestSampleOfForms(t *testing.T) {
+	needs.LongOnly(t, "its searches are costly")
 	all := load(t)
 	var sample table
 	for _, name := range []string{"catalog_sync", "raffle_draw-fixed", "standby_scheduler"} {
