@@ -30,7 +30,7 @@ var manualImports = []string{
 
 // readersCode declares, for each page, what its blocks expect the reader to have written. A struct stands for a package.
 var readersCode = map[string]string{
-	"docs/how-to/bounds.md":    `var NewLock func(holdfast.Env) (holdfast.Lock, error)`,
+	"docs/bounds.md":           `var NewLock func(holdfast.Env) (holdfast.Lock, error)`,
 	"docs/how-to/extending.md": `type (Scene = nemesis.Scene; Effect = nemesis.Effect; Kill = nemesis.Kill)`,
 	"docs/how-to/go-services.md": `
 		type Shop struct { Sell, Audit func(context.Context) error; Routes func() http.Handler }

@@ -28,7 +28,7 @@ func (p *page) rule() {
 			"(Redlock's per-node counters are not one), and have the resource reject stale tokens.",
 	)
 	p.text("The rule is for a holder that does not renew its lease. For the limits of any lock, [search within " +
-		"your own bounds](../how-to/bounds.md):")
+		"your own bounds](../bounds.md):")
 	p.block("sh", "holdfast explore --print-bounds > bounds.yaml", "holdfast explore redlock --within bounds.yaml")
 	p.oddNodes()
 	p.lateRelease()
