@@ -4,7 +4,7 @@ package app_test
 
 import "testing"
 
-// TestCausePagesOfCostlyExamples checks the pages whose example needs a server, Python or a long search.
+// TestCausePagesOfCostlyExamples checks the example schedules that need a server, Python or a long search.
 func TestCausePagesOfCostlyExamples(t *testing.T) {
 	for _, a := range pageExamples() {
 		if a.isQuick() {

@@ -30,6 +30,10 @@ func TestWording(t *testing.T) {
 
 // Baselines store kinds, so each kind must be a cause that the manual describes.
 func TestKindsAreDocumentedCauses(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/causes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
 	seen := map[ID]bool{}
 	for _, c := range table {
 		if seen[c.ID] || len(c.rules) == 0 {
@@ -43,8 +47,8 @@ func TestKindsAreDocumentedCauses(t *testing.T) {
 			}
 		}
 		for _, kind := range kinds {
-			if _, err := os.Stat(fmt.Sprintf("../../../docs/causes/%s.md", kind)); err != nil {
-				t.Errorf("%s has the kind %s, which has no page in the manual: run make docs", c.ID, kind)
+			if !strings.Contains(string(page), fmt.Sprintf("\n## %s\n", kind)) {
+				t.Errorf("%s has the kind %s, which has no section in the manual: run make docs", c.ID, kind)
 			}
 		}
 	}

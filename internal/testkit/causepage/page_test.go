@@ -1,59 +1,68 @@
 package causepage
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/core/text"
 	"github.com/holdfast-io/holdfast/internal/app/causes"
 )
 
 const root = "../../.."
 
-const introduction = `# Causes
-
-Every [finding in an application](../reference/application-findings.md) has one of these causes, and links to its page.
-If several fit a run, the first is reported. The schedules are from real runs, and tests verify the fixed code.
-
-In the Go examples, ~do~ sends a Redis command and ends the worker after an error, and ~try~ returns the error.
-~tryLock~ is ~SET NX~ with a TTL of 2 s, ~acquire~ repeats that until it succeeds, and ~unlock~ compares the token and
-deletes. ~readFor~ reads a counter and works for some time, and ~store~ writes the counter back. ~shortWork~ fits into
-the lease, and ~longWork~ does not. ~pay~ must happen only once, and ~isPaid~ reads whether it has.
-
-| Cause | Severity | Title |
-|---|---|---|
-`
-
-func TestCausePages(t *testing.T) {
-	index := strings.ReplaceAll(introduction, "~", "`")
-	for _, c := range causes.All() {
-		index += fmt.Sprintf("| [%s](%[1]s.md) | %s | %s |\n", c.ID, c.Severity, c.Title)
-		if _, _, err := proseOf(c.ID); err != nil {
-			t.Error(err)
-		} else if _, err := os.Stat(pagePath(root, string(c.ID))); err != nil {
-			t.Errorf("%s has no page. Give it a row with a program in adviceTable of internal/app/advice_test.go, or "+
-				"a pair in storedExamples of tests/applications/cause_pages_test.go, and run make docs", c.ID)
-		}
+func TestThePageIsCurrent(t *testing.T) {
+	want, err := page()
+	if err != nil {
+		t.Fatal(err)
 	}
-	checkFile(t, pagePath(root, "README"), index)
+	checkFile(t, filepath.Join(root, pageFile), want)
 }
 
-func TestNoPageOutlivesItsCause(t *testing.T) {
+// ownAnchor matches a heading that GitHub turns into an anchor without any change.
+var ownAnchor = regexp.MustCompile(`^[a-z]+(-[a-z]+)*$`)
+
+func TestHelpLinksLeadToTheirCause(t *testing.T) {
+	for _, c := range causes.All() {
+		link := text.CausePage(string(c.ID))
+		_, target, _ := strings.Cut(link, "/blob/main/")
+		file, anchor, _ := strings.Cut(target, "#")
+		content, err := os.ReadFile(filepath.Join(root, file))
+		if err != nil {
+			t.Fatalf("%s: %v", link, err)
+		}
+		_, rest, _ := strings.Cut(string(content), "\n## "+anchor+"\n")
+		section, _, _ := strings.Cut(rest, "\n## ")
+		if !ownAnchor.MatchString(anchor) || anchor != string(c.ID) || !strings.Contains(section, c.Title) {
+			t.Errorf("%s does not lead to the section about %s", link, c.ID)
+		}
+	}
+}
+
+func TestEveryCauseHasASchedule(t *testing.T) {
+	for _, c := range causes.All() {
+		if _, err := os.Stat(filepath.Join(root, scheduleFile(c.ID))); hasSchedule(c.ID) && err != nil {
+			t.Errorf("%s has no example. Give it a row with a program in adviceTable of internal/app/advice_test.go, "+
+				"or a pair in storedExamples of tests/applications/cause_pages_test.go, and run make docs", c.ID)
+		}
+	}
+}
+
+func TestNothingOutlivesItsCause(t *testing.T) {
 	for _, heading := range regexp.MustCompile(`(?m)^## (.*)`).FindAllStringSubmatch(prose, -1) {
 		if causes.Lookup(causes.ID(heading[1])).ID == "" {
 			t.Errorf("%s: delete the section %q, which is no cause", proseFile, heading[1])
 		}
 	}
-	pages, err := filepath.Glob(pagePath(root, "[a-z]*"))
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("%d pages: %v", len(pages), err)
+	schedules, err := filepath.Glob(filepath.Join(root, scheduleFile("*")))
+	if err != nil || len(schedules) == 0 {
+		t.Fatalf("%d schedules: %v", len(schedules), err)
 	}
-	for _, page := range pages {
-		if causes.Lookup(causes.ID(strings.TrimSuffix(filepath.Base(page), ".md"))).ID == "" {
-			t.Errorf("delete %s, which is about no cause", page)
+	for _, file := range schedules {
+		if causes.Lookup(causes.ID(strings.TrimSuffix(filepath.Base(file), ".txt"))).ID == "" {
+			t.Errorf("delete %s, which is about no cause", file)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package program
 
-// Bug is a mistake that can be planted in a program. Its causes are model-labelled, from the pages in docs/causes.
+// Bug is a mistake that can be planted in a program. Its causes are model-labelled, from docs/causes.md.
 type Bug struct {
 	// Causes name the mistake. Consequences may also be true of a program that has it.
 	Causes, Consequences []string
