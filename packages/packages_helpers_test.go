@@ -4,22 +4,39 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"testing"
 
+	"github.com/holdfast-io/holdfast/internal/testkit/manual"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// ecosystem is a page of the documentation, with its two examples.
+// ecosystem is a section of docs/packages.md, with its two examples.
 type ecosystem struct {
-	name, page        string
+	name, section     string
 	lockFile, appFile string
 	// narrow is an edit that limits the lock's test to one scenario.
 	narrow [2]string
 }
 
 var ecosystems = []ecosystem{
-	{"python", "pytest.md", "test_lock.py", "test_stock.py", [2]string{"(Orders)", `(Orders, scenarios=["slow-work"], first=True, budget=3600)`}},
-	{"node", "node.md", "lock.test.js", "stock.test.js", [2]string{"\n})\n", "\n}, { scenarios: ['slow-work'], first: true, budget: 3600000 })\n"}},
-	{"java", "junit.md", "src/test/java/LockTest.java", "src/test/java/StockTest.java", [2]string{"(Orders.class)", `(Orders.class, new LockOptions().scenarios("slow-work").first().budget(Duration.ofHours(1)))`}},
+	{"python", "Python", "test_lock.py", "test_stock.py", [2]string{"(Orders)", `(Orders, scenarios=["slow-work"], first=True, budget=3600)`}},
+	{"node", "JavaScript", "lock.test.js", "stock.test.js", [2]string{"\n})\n", "\n}, { scenarios: ['slow-work'], first: true, budget: 3600000 })\n"}},
+	{"java", "Java", "src/test/java/LockTest.java", "src/test/java/StockTest.java", [2]string{"(Orders.class)", `(Orders.class, new LockOptions().scenarios("slow-work").first().budget(Duration.ofHours(1)))`}},
+}
+
+// examples returns the ecosystem's section. The manual shows the findings and the fixes only for Python, so the
+// other languages have theirs in testdata.
+func (e ecosystem) examples(t *testing.T) string {
+	t.Helper()
+	text := manual.Section(t, "../docs/packages.md", e.section)
+	if e.name == "python" {
+		return text
+	}
+	results, err := os.ReadFile("testdata/" + e.name + "_results.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text + string(results)
 }
 
 // command returns the nth command that the page shows as failing.

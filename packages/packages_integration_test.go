@@ -12,7 +12,7 @@ import (
 func TestLockExamples(t *testing.T) {
 	for _, e := range ecosystems {
 		t.Run(e.name, func(t *testing.T) {
-			p := newProject(t, e.page)
+			p := newProject(t, e)
 			checkLockExample(p, e, true)
 			failure := checkOptions(p, e)
 			checkPostgres(p, e)

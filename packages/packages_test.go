@@ -9,13 +9,13 @@ import (
 	"testing"
 )
 
-// TestExamplesInFull runs each page as it is written.
+// TestExamplesInFull runs each language's examples as they are written.
 func TestExamplesInFull(t *testing.T) {
 	for _, e := range ecosystems {
-		t.Run(e.name+" lock", func(t *testing.T) { checkLockExample(newProject(t, e.page), e, false) })
+		t.Run(e.name+" lock", func(t *testing.T) { checkLockExample(newProject(t, e), e, false) })
 		t.Run(e.name+" application", func(t *testing.T) {
 			t.Parallel()
-			p := newProject(t, e.page)
+			p := newProject(t, e)
 			p.copyExample(e.appFile)
 			line := regexp.MustCompile("reach `([^`]+)`").FindStringSubmatch(p.page)[1]
 			out := p.fails(p.command(1), "the last item was sold twice", regexp.QuoteMeta(line), `\[\[ATTACHMENT\|`)
@@ -29,7 +29,7 @@ func TestExamplesInFull(t *testing.T) {
 // TestOtherNodeRunners runs the lock example under Jest, and as an ES module under Vitest.
 func TestOtherNodeRunners(t *testing.T) {
 	e := ecosystems[1]
-	p := newProject(t, e.page)
+	p := newProject(t, e)
 	p.passes("npm install --save-dev jest@30 vitest@5 typescript@7 @types/node@26 redis@6")
 	for _, runner := range []struct {
 		file, command string
@@ -57,7 +57,7 @@ func TestOtherNodeRunners(t *testing.T) {
 
 // TestRegistriesWouldAccept runs each ecosystem's own check. Maven's is the installation.
 func TestRegistriesWouldAccept(t *testing.T) {
-	p := newProject(t, "pytest.md")
+	p := newProject(t, ecosystems[0])
 	p.passes("pip install twine==7.0.0 && twine check --strict ./*.whl", "PASSED")
 	p.passes("npm pack --dry-run ./holdfast-*.tgz", `bin/linux_\w+/holdfast`, "lib/index.d.ts", "LICENSE")
 }
@@ -70,7 +70,7 @@ func TestNewAdapters(t *testing.T) {
 		{"java -jar holdfast-*.jar", "src/test/java/PayOutsAdapter.java", "lease.unlock()", "lease.forceUnlock()", `PayOutsAdapter.java:\d+`},
 	} {
 		t.Run(ecosystems[i].name, func(t *testing.T) {
-			p := newProject(t, ecosystems[i].page)
+			p := newProject(t, ecosystems[i])
 			p.must(os.RemoveAll(p.dir + "/pom.xml"))
 			out := p.passes(c.holdfast + " new-adapter " + ecosystems[i].name + " pay-outs")
 			steps := regexp.MustCompile(`without changes:\n(.*)\n(.*)\n.*\n(.*)\n`).FindStringSubmatch(out)

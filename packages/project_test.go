@@ -53,15 +53,15 @@ var build = sync.OnceValue(func() error {
 	return nil
 })
 
-// project is a user's directory, with the package of one page of the documentation.
+// project is a user's directory, with the package of one section of docs/packages.md.
 type project struct {
 	*testing.T
 	dir, page, version string
 	env                []string
 }
 
-// newProject runs the installation command of a page in an empty directory.
-func newProject(t *testing.T, page string) *project {
+// newProject runs the installation command of an ecosystem's section in an empty directory.
+func newProject(t *testing.T, e ecosystem) *project {
 	t.Helper()
 	needs.Programs(t, "cc", "python3", "npm", "mvn")
 	if err := build(); err != nil {
@@ -76,22 +76,20 @@ func newProject(t *testing.T, page string) *project {
 			p.version = strings.TrimPrefix(name, "holdfast-")
 		}
 	}
-	text, err := os.ReadFile("../docs/how-to/" + page)
-	p.must(err)
-	p.page = strings.ReplaceAll(string(text), "VERSION", p.version)
+	p.page = strings.ReplaceAll(e.examples(t), "VERSION", p.version)
 	// An empty cache has no preload library that a compiler made earlier.
 	p.env = append(os.Environ(), "PATH="+filepath.Join(p.dir, "venv", "bin")+":"+filepath.Join(shared, "bin"),
 		"XDG_CACHE_HOME="+t.TempDir(), "CC=", "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY=", "NO_COLOR=1", "npm_config_audit=false")
-	switch page {
-	case "pytest.md":
+	switch e.name {
+	case "python":
 		p.passes("python3 -m venv venv")
-	case "node.md":
+	case "node":
 		p.write("package.json", "{}")
-	case "junit.md":
+	case "java":
 		t.Cleanup(p.uninstallJar)
 	}
 	p.passes(p.blocks("sh")[0])
-	if page == "junit.md" {
+	if e.name == "java" {
 		p.copyExample("pom.xml")
 	}
 	return p

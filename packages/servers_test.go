@@ -38,7 +38,7 @@ func TestServerWithAFurtherRedis(t *testing.T) {
 	for i, source := range []string{pythonServerTest, nodeServerTest, javaServerTest} {
 		e := ecosystems[i]
 		t.Run(e.name, func(t *testing.T) {
-			p := newProject(t, e.page)
+			p := newProject(t, e)
 			p.write("seats.py", readTestdata(p, "seats.py"))
 			p.write(e.appFile, source)
 			p.fails(p.command(1), "was printed twice", `\[127.0.0.1:6390\] SET seat .* seats.py:11`)

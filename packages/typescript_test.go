@@ -9,7 +9,7 @@ import (
 
 // TestTypeScriptFiles sees the findings of a lock and of an application name lines of the source.
 func TestTypeScriptFiles(t *testing.T) {
-	p := newProject(t, "node.md")
+	p := newProject(t, ecosystems[1])
 	// ts-jest does not support TypeScript 7.
 	p.passes("npm install --save-dev jest@30 ts-jest@29 vitest@5 typescript@6 @types/node@26")
 	p.write("tsconfig.json", `{"compilerOptions": {"target": "es2022", "module": "commonjs", "esModuleInterop": true, "isolatedModules": true}}`)

@@ -60,7 +60,7 @@ func (r *Runner) restrict(ctx context.Context, c *comparison) error {
 func (r *Runner) restrictTo(u runner.Uncopied) {
 	if u.Databases && !r.uncopied.Databases {
 		r.slow("runs are sequential, because they differ in a clone of the database; " +
-			"see docs/how-to/applications.md#use-all-cores")
+			"see docs/databases.md#use-all-cores")
 	}
 	r.uncopied = u
 }

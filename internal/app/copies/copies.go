@@ -185,7 +185,7 @@ func (r *Runner) execute(ctx context.Context, b Batch) []*trace.Trace {
 
 func manualFor(w trace.Workload) string {
 	if w.Serves() {
-		return "docs/explanation/virtual-time.md#copies-of-a-service"
+		return "docs/limits.md#copies-of-a-service"
 	}
-	return "docs/explanation/virtual-time.md#copies-of-an-application"
+	return "docs/limits.md#copies-of-an-application"
 }

@@ -86,7 +86,7 @@ func (a *answer) leaveUntested(format string, args ...any) {
 func (p *Provider) execute(call *Call, deliver func(answer)) error {
 	s := p.findStub(call)
 	if s.Unsupported != nil {
-		return fmt.Errorf("%s: %w; see docs/reference/stubs.md", s.Name, s.Unsupported)
+		return fmt.Errorf("%s: %w; see docs/calls.md#stubs", s.Name, s.Unsupported)
 	}
 	if call.fault == BeforeEffect {
 		deliver(p.applyFaults(call, s, answer{}))

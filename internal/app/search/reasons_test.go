@@ -42,7 +42,7 @@ func TestWordingOfReasons(t *testing.T) {
 }
 
 func TestTheReferenceHasEveryReason(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/reason-codes.md")
+	page, err := os.ReadFile("../../../docs/results.md")
 	if err != nil {
 		t.Fatal(err)
 	}

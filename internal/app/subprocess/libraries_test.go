@@ -33,7 +33,7 @@ func readText(t *testing.T, path ...string) string {
 }
 
 func TestDocsListTheTestedLibraries(t *testing.T) {
-	page := readText(t, "../../../docs/reference/libraries.md")
+	page := readText(t, "../../../docs/limits.md")
 	for _, l := range libraries {
 		row := "| " + l.name + " |"
 		for _, age := range ages {

@@ -52,7 +52,7 @@ func (a *Authority) NewSession(host string, binding *ChannelBinding) *Session {
 func (s *Session) serve(conn *tls.Conn, binding *ChannelBinding) {
 	if err := conn.Handshake(); err != nil {
 		const advice = "The client must accept HTTP/1.1 and the authority in $SSL_CERT_FILE; " +
-			"see docs/how-to/outbound.md#tls"
+			"see docs/calls.md#tls"
 		s.err = fmt.Errorf("%w. %s", err, advice)
 		return
 	}

@@ -66,6 +66,21 @@ func Prose(text string) string {
 	return strings.Join(lines, "\n")
 }
 
+// Section returns the text below a second-level heading of the page at path, up to the next such heading.
+func Section(t testing.TB, path, title string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, ok := strings.Cut(string(text), "\n## "+title+"\n")
+	if !ok {
+		t.Fatalf("%s has no section %q", path, title)
+	}
+	section, _, _ := strings.Cut(rest, "\n## ")
+	return section
+}
+
 // Pages returns the text of every page by its path from root, which is the module's directory.
 func Pages(t testing.TB, root string) map[string]string {
 	t.Helper()
@@ -76,7 +91,7 @@ func Pages(t testing.TB, root string) map[string]string {
 		}
 		return err
 	})
-	if err != nil || len(names) < 30 {
+	if err != nil || len(names) < 20 {
 		t.Fatalf("%d pages in docs (%v): the test looks in the wrong place", len(names), err)
 	}
 	pages := map[string]string{}
@@ -92,7 +107,7 @@ func Pages(t testing.TB, root string) map[string]string {
 
 // elsewhere are words of commands that need what this test has not: servers,
 // another program, a lock or a fault that the reader has written, or a clock.
-var elsewhere = []string{"--on", "postgres:", "sqlite:", "serve", "inspect", "study", "timed", "upgrade.yaml", "--shard", "merge", "--budget", "redis-py", "orders.yaml"}
+var elsewhere = []string{"--on", "postgres:", "sqlite:", "serve", "inspect", "study", "--shard", "merge", "--budget", "redis-py", "orders.yaml"}
 
 // many are words of commands that make hundreds of runs: they run only with the tag long.
 var many = []string{"explore", "--sweep", "--seeds", "risk"}

@@ -18,6 +18,6 @@ func unable(format string, args ...any) error {
 }
 
 func errPlatform() error {
-	return fmt.Errorf("%w: it needs Linux on x86-64 or arm64, and this is %s on %s; use holdfast's container image (docs/explanation/virtual-time.md)",
+	return fmt.Errorf("%w: it needs Linux on x86-64 or arm64, and this is %s on %s; use holdfast's container image (docs/limits.md#virtual-time)",
 		ErrUnable, runtime.GOOS, runtime.GOARCH)
 }

@@ -1,4 +1,4 @@
-<!-- The oldest releases that docs/reference/libraries.md lists. -->
+<!-- The oldest releases that docs/limits.md lists. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>holdfast</groupId>
