@@ -4,6 +4,9 @@
 //
 // Package internal/lock/adapter runs them.
 //
+// To add a lock, put its adapter and its lock file into the directory of its language, add the library's version to the
+// list there, and add its tests to adapters_test.go.
+//
 // It may import reports, and all that reports may import.
 package adapters
 
@@ -104,7 +107,7 @@ func (l Language) Begin(name string) Start {
 		n.Class += strings.ToUpper(part[:1]) + part[1:]
 	}
 	renamed := strings.NewReplacer("RedissonLock", n.Class+"Adapter", "../../packages/node/lib/adapter.js", "holdfast/adapter")
-	file := "# holdfast checks every guarantee declared here: remove those that your lock does not give.\n# https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md#the-file\n" +
+	file := "# holdfast checks every guarantee declared here: remove those that your lock does not give.\n# https://github.com/holdfast-io/holdfast/blob/main/docs/lock-reference.md#lock-files\n" +
 		"command: " + n.fill(l.command) + "\n" + replacedLines.ReplaceAllString(embedded(l.Name, l.file), "")
 	program := renamed.Replace(embedded(l.Name, l.program))
 	if l.Name != "ruby" { // it has no hold

@@ -2,6 +2,9 @@
 # Runs all tests, one package at a time, and records each test and each package that passes. The next
 # call skips them as long as the source is the same, so hours of tests survive an interruption.
 # A package that has failed runs again whole, because a test that passed may have caused the failure.
+# So does an interrupted package that is marked //holdfast:resume-whole, because its TestMain checks for leaks
+# at the end. A pass counts only for the same commit, uncommitted changes and HOLDFAST_ variables.
+# _artifacts/long has the output of each package.
 # Usage, in a module of a clone: test-long.sh TAGS PACKAGES
 #                                test-long.sh --forget
 set -euf

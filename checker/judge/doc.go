@@ -11,4 +11,14 @@
 // an application are classified by package causes, and meet the judge only in a [Report].
 //
 // Package reports publishes its types under their original names.
+//
+// # Adding an exemption or a Fix line
+//
+// An exemption is a rule that lowers a severity. Add a row with its reason to exemptions.go, and its condition to
+// excuses.go. The condition must cite the evidence that it finds. Add a case to excuses_test.go or classify_test.go,
+// and run "make docs".
+//
+// The text of a Fix line is in checker/checks/kinds.go, or in fixes.go there if advice.go selects it. Each needs a row
+// in tests/verdicts/cures_table_test.go, with a lock that gets the advice and a twin that has followed it.
+// tests/internal/corpus/flawed has the flaws that no mutant has.
 package judge

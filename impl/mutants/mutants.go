@@ -4,6 +4,23 @@
 //
 // Mutants test the harness itself. A mutant also inherits the weaknesses of its twin. The judge does not call every
 // faulty step a bug: see [Mutant.Severity].
+//
+// # Adding a mutant
+//
+// A mutant replaces one step of a lock, and the lock itself is unchanged. The lock's directory here has the buggy
+// functions, a field of Mistakes for each bug, and a generated copy of the rest. The original step has the prefix twin:
+//
+//	func (l *Lock) reading(ctx context.Context) (bool, error) {
+//		there, err := l.twinReading(ctx)
+//		return there && !l.wrong.WriterDoesNotLook, err
+//	}
+//
+// Add the step, a row in the table of this package, and a row in tests/internal/corpus/mutants.go. TestTwins and
+// TestEveryMutantIsAccountedFor fail until they exist. If the judge does not call the mutant a bug, give its severity
+// in severities.go. TestMutantWitnesses compares that severity with the witness, and TestGateAgreesWithSeverities with
+// the gate. After changing a lock, regenerate the copies:
+//
+//	go test ./impl/mutants/internal/twins -update
 package mutants
 
 import "github.com/holdfast-io/holdfast/impl"

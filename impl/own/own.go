@@ -1,5 +1,15 @@
 // Package own lists the locks that holdfast implements itself, with their specs. Its only
 // third-party dependency is the Redis client.
+//
+// # Adding a lock
+//
+// Create a package beside impl/basic, which is the shortest one to copy, and add an impl.Spec for it to [Advanced]. A
+// test verifies Abilities against the lease's methods. Set Quorum for a lock on several nodes, Drift for its allowance
+// for clock drift, and WallClock if it reads the time of day only through Env.WallClock. "holdfast matrix --lock NAME"
+// then runs it. The scenarios do not list the new lock yet, so every violation is unexpected.
+//
+// A port keeps the weaknesses of its original. List each in its package comment and in Weaknesses, with the scenario
+// that shows it. Test the lock with internal/testkit/redistest in a synctest bubble.
 package own
 
 import (

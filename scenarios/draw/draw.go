@@ -9,6 +9,9 @@
 //
 // The generator reads only what a lock declares or shows, and never its name, so a mutant gets the runs of its
 // original. The result is an ordinary scenario, which can be saved and shrunk like any other.
+//
+// To add a shape of fault, add a row with its weight to shapesOf in shapes.go, and the function that draws it. That
+// changes the plan of every seed.
 package draw
 
 import (

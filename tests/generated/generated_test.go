@@ -1,7 +1,7 @@
 //go:build linux && (integration || long)
 
 // Package generated compares the verdicts of holdfast with the known answers of generated programs.
-// Package generator has the method, and docs/explanation/generated-programs.md the results.
+// Package generator has the method, and docs/accuracy.md the results.
 //
 // This measures the rates, and the flags below select other programs:
 //
@@ -16,6 +16,11 @@
 // harm. If holdfast reports the bug in that run, its search lacks a plan. If the schedule shows the harm and holdfast
 // excuses it, a rule is wrong. The model has other latencies, so a witness with a narrow window may need its start
 // times adjusted.
+//
+// CI runs a fixed seed and the programs of testdata/cases.txt. It shrinks a wrong verdict to one line, and prints the
+// command that shows its report. After a fix, add that line to cases.txt. A wrong verdict that stays goes into
+// testdata/misses.txt with its reason. Never change a program so that holdfast gets it right, and do not develop with a
+// lock that tests/internal/generator/program/spec.go reserves.
 package generated
 
 import (

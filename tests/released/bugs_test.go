@@ -1,5 +1,7 @@
 // Package released guards the track record: the bugs in released software that holdfast finds, and those that it
 // misses. The quick test compares the manual's table with [bugs], and the long test shows each bug.
+//
+// To add a bug or a product, add a row here or in products_test.go, and a driver in testdata. Then run "make docs".
 package released
 
 import "github.com/holdfast-io/holdfast/internal/app/causes"

@@ -17,6 +17,9 @@ import (
 )
 
 // The answers that the managed server must give are those of an ordinary server in real time.
+// This command also tests MySQL, and measures a reset. To test another release of a server, put it first in PATH.
+//
+//	go test -tags long -run 'Managed|Timers' -bench Reset ./internal/app/backend
 func TestTimersOfARealServer(t *testing.T) {
 	config, err := pgconn.ParseConfig(storetest.Postgres(t))
 	if err != nil {

@@ -1,6 +1,9 @@
 // Package options has the options of an application's test: their defaults, their validation and
 // their form in holdfast.yaml. The command line, the file, the packages and holdfast.Check all fill
 // in an [Options], and the search reads it.
+//
+// A new option needs a field here, a flag, a key in the file, an option in each package, and a field of holdfast.App.
+// TestFrontEndsHaveTheSameOptions in package cli fails until all of them exist.
 package options
 
 import (

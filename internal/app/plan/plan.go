@@ -1,5 +1,24 @@
 // Package plan describes one run of an application: when its workers start, which faults are
 // injected, and in which order the requests are sent. It also has the syntax of --plan.
+//
+// # Adding a fault
+//
+// A fault has one row in each of three tables, as [Restart] shows. TestEveryKindIsPlanned and TestEveryKindIsInjected
+// fail until the rows exist.
+//
+//  1. Name it in fault.go. The name is its word in --plan and in baselines, and reports print the noun.
+//  2. Plan it in search/fault_table.go. The field applies selects the requests of the calm runs at which the fault is
+//     worth a run. In a short round the other workers come at the fault, and in a long round they come when the lease
+//     has ended. Its rounds run after those that search/rounds.go lists.
+//  3. Inject it in runner/inject.go, with its effect, the moment of the request, and an action that also adds a note to
+//     the trace. The rules of package causes see only the effect. If no effect fits, add one to trace/fault.go, add its
+//     name to package textcase, and write a cause for it.
+//
+// Every run costs time, so keep applies narrow, and write down the fault's plans in search/testdata/plans. No correct
+// program may fail. This command searches the fixed programs of the corpus with only one kind of fault, and prints the
+// runs that it adds:
+//
+//	go test -tags long -timeout 0 -v -run TestKinds ./tests/applications -kinds restart
 package plan
 
 import (

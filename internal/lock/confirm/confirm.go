@@ -14,6 +14,12 @@
 //
 // In a run with more than 20 faults, harm in the run itself is tried first. The replays for suspected bugs may then
 // have three times the run's events, and design limits are not replayed.
+//
+// The source lines of a finding come from a replay in the simulator. If the replay differs from the run, a command gets
+// a line only if all commands like it come from that line. go-redis v8 and rueidis write on goroutines of their own, so
+// the line is that of the goroutine that waits. Two holders get the line that removed the first holder's token, or the
+// second holder's acquire if that token was still there. A call that sends nothing gets the line at which other such
+// calls send, or else the first line of its method.
 package confirm
 
 import (

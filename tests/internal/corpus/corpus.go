@@ -1,6 +1,19 @@
 // Package corpus is the table of locks and programs whose verdicts are known. Each entry has its
 // expected finding or none, and for a bug its witness: the single run that shows it.
-// tests/verdicts runs the table. CONTRIBUTING.md describes how to add an entry.
+// tests/verdicts runs the table.
+//
+// # Adding a known answer
+//
+// Each bug has a twin, which is the same code without the bug. Rewrite other people's code; do not copy it.
+//
+//  1. Add the bug and its twin. A Go lock is an entry of package reported or typical, and an application belongs in
+//     internal/app/testdata/incidents, whose README also explains its stored traces.
+//  2. Run TestTable in tests/verdicts. It prints the command that records the witness. Run that command for the twin
+//     too, whose search must find nothing.
+//
+// This replays the witness of a Go lock, where NAME is a regular expression:
+//
+//	go test -tags integration ./tests/verdicts -v -run 'TestCorpus/lock/NAME'
 package corpus
 
 import (

@@ -6,7 +6,9 @@ import (
 	"testing"
 )
 
-// TestPlaygroundTimes measures the times in docs/how-to/playground.md, each in a fresh browser.
+// TestPlaygroundTimes measures the load times of the playground, each in a fresh browser:
+//
+//	go test -C tools -tags integration,long -v -run PlaygroundTimes ./reports/page
 func TestPlaygroundTimes(t *testing.T) {
 	chromium(t)
 	address := site(t).URL + "/"

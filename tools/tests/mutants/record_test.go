@@ -1,4 +1,8 @@
 // Package mutants tests the gate with mechanical mutants: small changes to locks that are made by rule.
+//
+// After a change to a lock, run this command, and replace each new mark "survives" in testdata by a reason:
+//
+//	go test -C tools -tags long -timeout 0 ./tests/mutants -update
 package mutants
 
 import (

@@ -4,13 +4,25 @@
 // Each run of the real lock code has one hold and one fault. The checks decide whether the
 // fault did harm; logs and configured rates give how often it occurs. Simultaneous faults
 // are too rare to sample, so a report searches the largest ones in pairs.
-// docs/explanation/risk-model.md describes the model and its limits.
+// docs/tools.md#the-risk-model describes the model and its limits.
 //
 // In the search for pairs, a fault strikes one node, a quorum lock has a bare majority, a partition may be shorter than
 // its length in the input, and a restart longer. If the longest pause does harm alone, pairs get the longest logged
 // pause that does not. If the longest hold of a table is harmed without a pair, the average hold is searched too. The
 // alternatives are not searched. With a table of holds, the rate of independent faults is weighted by the square of
 // each hold's length.
+//
+// The estimate has four steps:
+//
+//  1. One client takes the lock, and one fault occurs at a random moment between its request and the end of its
+//     release. Another client requests the lock at a random time that follows from the rate of grants and the number of
+//     clients. The checks exclusion and updates decide whether the run did harm.
+//  2. For pauses, the hold is repeated to find the shortest harmful length. The logged pauses that reach it are
+//     counted.
+//  3. How often a fault hits a holder follows from its rate and from the fraction of time for which the lock is held.
+//     Faults that cannot do harm are not simulated, and oversampled cases are weighted down.
+//  4. With a table of holds, a fault hits each hold in proportion to its length. The same search finds the shortest
+//     hold that does harm by itself. No estimate exceeds the number of grants.
 package model
 
 import (

@@ -6,6 +6,13 @@
 //	conditions [-C DIRECTORY] [-max N] -in 'DIRECTORY...' -- ARGUMENTS OF GO TEST
 //
 // The exit code is 1 if there are more than N such operands, and 2 if they could not be counted, as when a test fails.
+//
+// "make conditions" runs it on the packages that judge an application, and fails above MAX_IDLE_CONDITIONS of the
+// Makefile. Give a new operand a text case whose answer would change without it, or delete the operand. The packages
+// are compiled with an overlay, in which loops over maps run in the order of their keys, so that the list is the same
+// every time. This runs the tests of only one package, which is faster and lists more:
+//
+//	make conditions JUDGING=./internal/app/search JUDGING_TESTS=
 package main
 
 import (
