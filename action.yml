@@ -12,7 +12,7 @@ inputs:
     default: ""
   program:
     description: >-
-      The Go main package that registers your locks (docs/how-to/your-own-lock.md). Outside a Go module,
+      The Go main package that registers your locks (docs/locks.md). Outside a Go module,
       holdfast itself is built instead, and args names your lock files with --lock.
     default: ./cmd/locks
   working-directory:

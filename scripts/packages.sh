@@ -25,7 +25,7 @@ mkdir -p "$1"
 output=$(cd "$1" && pwd)
 shift
 cd "$(dirname "$0")/.."
-command -v go >/dev/null || stop "building needs Go; see docs/how-to/install.md"
+command -v go >/dev/null || stop "building needs Go; see docs/install.md"
 [ "$(go env GOOS)" = linux ] || stop "the preload library must be built on Linux; make release there builds the packages for this system too"
 for language; do
 	has_tool "$language" || stop "the $language package needs $tool: install it"

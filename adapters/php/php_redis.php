@@ -1,6 +1,6 @@
 <?php
 // A holdfast adapter for a lock built on the phpredis extension: it reads calls and writes answers.
-// https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md describes the protocol.
+// https://github.com/holdfast-io/holdfast/blob/main/docs/lock-reference.md describes the protocol.
 declare(strict_types=1);
 
 // The extension has no lock. This is the usual recipe: SET NX PX with a unique token, and scripts

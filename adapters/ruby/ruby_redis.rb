@@ -1,5 +1,5 @@
 # A holdfast adapter for a lock built on the redis gem: it reads calls and writes answers.
-# https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md describes the protocol.
+# https://github.com/holdfast-io/holdfast/blob/main/docs/lock-reference.md describes the protocol.
 require 'redis'
 require 'securerandom'
 

@@ -1,5 +1,5 @@
 //! The lock of rslock behind an adapter: holdfast writes a call, and this program answers.
-//! <https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md> describes the lines.
+//! <https://github.com/holdfast-io/holdfast/blob/main/docs/lock-reference.md> describes the lines.
 use rslock::{Lock, LockError, LockManager};
 use std::time::{Duration, Instant};
 

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-io/holdfast/tests/internal/saferegion"
 )
 
-// The rule of docs/findings/redlock.md must give the model's longest safe work, on any odd number of nodes.
+// The rule of docs/choosing-a-lock.md must give the model's longest safe work, on any odd number of nodes.
 func TestRuleAgreesWithModel(t *testing.T) {
 	s := source{rand.New(rand.NewPCG(*seed, 0))}
 	for range 12 {

@@ -1,15 +1,12 @@
 package cli
 
 import (
-	"bytes"
-	"fmt"
 	"image/png"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/manual"
-	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // TestGeneratedDocs fails when a generated page or image is out of date.
@@ -19,9 +16,8 @@ func TestGeneratedDocs(t *testing.T) {
 		generate func(*testing.T) string
 		equal    func(a, b string) bool
 	}{
-		{fiveLocksPath, fiveLocksPage, manual.SameText},
-		{"docs/reference/built-in-scenarios.md", scenariosPage, manual.SameText},
-		{"docs/reference/severities.md", severitiesPage, manual.SameText},
+		{choosingPath, choosingPage, manual.SameText},
+		{checksPath, checksPage, manual.SameText},
 		{"docs/pictures/kleppmann.png", kleppmannImage, sameImage},
 	} {
 		t.Run(file.name, func(t *testing.T) {
@@ -63,25 +59,4 @@ func kleppmannImage(t *testing.T) string {
 		}
 	}
 	return read(t, filepath.Join(dir, "kleppmann.png"))
-}
-
-func scenariosPage(t *testing.T) string {
-	var b bytes.Buffer
-	b.WriteString(manual.Notice + `# Built-in scenarios
-
-Each name links to the [scenario file](scenarios.md), which has the timeline, the source and the
-[expected results](scenarios.md#expect). [A matrix](../how-to/matrix.md) shows what each does to each lock. Scenarios for
-[Sentinel](../explanation/sentinel.md) and [Redis Cluster](../explanation/redis-cluster.md) need a redis-server.
-
-| Scenario | Description |
-|---|---|
-`)
-	for _, name := range scenarios.Names() {
-		s, err := scenarios.Load(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		fmt.Fprintf(&b, "| [%s](../../scenarios/%[1]s.yaml) | %s |\n", name, manual.Cell(s.About))
-	}
-	return b.String()
 }

@@ -70,9 +70,6 @@ func TestPagesShowWhatIsPrinted(t *testing.T) {
 	executed := 0
 	for _, path := range slices.Sorted(maps.Keys(manual.Pages(t, "../.."))) {
 		page, name := filepath.Join(root, path), filepath.Base(path)
-		if name == "redlock.md" {
-			continue // written by the program, and verified by a test of its own
-		}
 		t.Run(name, func(t *testing.T) { executed += runPage(t, page) })
 	}
 	if executed < 8 && !t.Failed() {

@@ -57,11 +57,11 @@ func TestTutorial(t *testing.T) {
 	}
 }
 
-// TestExampleOutputIsAsShown runs the commands of docs/how-to/go-test.md in examples/orders.
+// TestExampleOutputIsAsShown runs the go commands of docs/locks.md in examples/orders.
 func TestExampleOutputIsAsShown(t *testing.T) {
 	commands := 0
-	for _, f := range manual.Fences(strings.Split(read(t, "../../docs/how-to/go-test.md"), "\n")) {
-		if f.Language == "console" {
+	for _, f := range manual.Fences(strings.Split(read(t, "../../docs/locks.md"), "\n")) {
+		if f.Language == "console" && strings.HasPrefix(f.Text[0], "$ go ") {
 			commands++
 			checkConsole(t, "../../examples/orders", f)
 		}

@@ -29,7 +29,7 @@ var products = []product{
 		programs: "gunicorn, RQ", invariant: "an address is allocated once, and its webhook is called once",
 		cause: "work-interrupted",
 		judgment: "The webhook is also called if the commit fails. This shows " +
-			"[in real time](../../tests/released/testdata/products/netbox/confirm.sh) too. Its maintainers have fixed " +
+			"[in real time](../tests/released/testdata/products/netbox/confirm.sh) too. Its maintainers have fixed " +
 			"[other rollbacks](" + github + "netbox-community/netbox/pull/23017); no report of this one was found",
 	},
 	{

@@ -19,12 +19,12 @@ func TestDocumentedGoRedisVersions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("docs/how-to/go-test.md")
+	page, err := os.ReadFile("docs/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	oldest := regexp.MustCompile(goRedis + ` (\S+)`).FindSubmatch(mod)[1]
 	if want := "go-redis " + string(oldest) + " to " + newestGoRedis; !strings.Contains(string(page), want) {
-		t.Errorf("docs/how-to/go-test.md does not say that holdfast supports %s", want)
+		t.Errorf("docs/install.md does not say that holdfast supports %s", want)
 	}
 }

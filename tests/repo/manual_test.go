@@ -13,7 +13,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 
@@ -25,43 +24,38 @@ var manualImports = []string{
 	"context", "database/sql", "errors", "net", "net/http", "testing", "time",
 	"github.com/go-redsync/redsync/v4", "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/stdlib",
 	"github.com/redis/go-redis/v9",
-	module, module + "/cli", module + "/cli/builtin", module + "/cli/servers", module + "/core/cluster", module + "/nemesis",
+	module, module + "/cli", module + "/cli/builtin", module + "/cli/servers",
 }
 
 // readersCode declares, for each page, what its blocks expect the reader to have written. A struct stands for a package.
 var readersCode = map[string]string{
-	"docs/bounds.md":           `var NewLock func(holdfast.Env) (holdfast.Lock, error)`,
-	"docs/how-to/extending.md": `type (Scene = nemesis.Scene; Effect = nemesis.Effect; Kill = nemesis.Kill)`,
-	"docs/how-to/go-services.md": `
+	"docs/bounds.md": `var NewLock func(holdfast.Env) (holdfast.Lock, error)`,
+	"docs/applications.md": `
 		type Shop struct { Sell, Audit func(context.Context) error; Routes func() http.Handler }
 		var shop struct { New func(*redis.Client) Shop; NewWithDB func(*redis.Client, *sql.DB) Shop }
-		var (db *redis.Client; locks *redsync.Redsync; w http.ResponseWriter; ctx context.Context; seat, databaseURL string)`,
-	"docs/how-to/go-test.md": `
+		var databaseURL string`,
+	"docs/locks.md": `
 		type Locker struct { Do func(context.Context, string, func(context.Context) error) error }
 		var orders struct {
 			NewLock func(*redis.Client, string, time.Duration) holdfast.Lock
 			NewLocker func(string, time.Duration) Locker
 			ErrBusy error
 		}
-		var newLock func(holdfast.Env) (holdfast.Lock, error)`,
-	"docs/how-to/real-servers.md": `var newLock func(string, string, time.Duration) (holdfast.Lock, error)`,
-	"docs/how-to/your-own-lock.md": `
 		var locktest struct { Orders holdfast.Config }
-		var New func(holdfast.Env) (holdfast.Lock, error)`,
-	"docs/reference/lock-interface.md": `type Env = holdfast.Env; var env Env`,
+		var New, newLock func(holdfast.Env) (holdfast.Lock, error)`,
+	"docs/servers.md": `
+		var newLock func(string, string, time.Duration) (holdfast.Lock, error)
+		var newLeaderLock func(holdfast.Env) (holdfast.Lock, error)`,
+	"docs/lock-reference.md": `type Env = holdfast.Env; var env Env`,
 }
-
-// internalEdits begin the blocks of docs/how-to/extending.md that are edits of holdfast's unexported code.
-var internalEdits = []string{"Restart Kind =", "{kind: plan.Restart,", "plan.Restart: {", "type secondPauses struct"}
 
 // blockForms make a file of declarations, of statements, and of the fields of an application.
 var blockForms = []string{"%s", "func _(t *testing.T) {\n%s\n}", "var _ = holdfast.App{\n%s\n}"}
 
 // needsTypeCheck is false for the tutorial, whose files TestTutorial in tests/cli builds and runs.
-func needsTypeCheck(page, code string) bool {
-	isEdit := slices.ContainsFunc(internalEdits, func(start string) bool { return strings.HasPrefix(code, start) })
+func needsTypeCheck(page string) bool {
 	isManual := page == "README.md" || strings.HasPrefix(page, "docs/")
-	return isManual && page != "docs/tutorial.md" && !isEdit
+	return isManual && page != "docs/tutorial.md"
 }
 
 func TestTheManualsGoCompiles(t *testing.T) {
@@ -71,7 +65,7 @@ func TestTheManualsGoCompiles(t *testing.T) {
 	for page, text := range manual.Pages(t, root) {
 		for _, block := range manual.Fences(strings.Split(text, "\n")) {
 			code := strings.Join(block.Text, "\n")
-			if block.Language != "go" || !needsTypeCheck(page, code) {
+			if block.Language != "go" || !needsTypeCheck(page) {
 				continue
 			}
 			checked++

@@ -1,6 +1,6 @@
 # Copy to .github/workflows/ and replace orders.yaml with the file of your lock's
-# adapter (docs/how-to/adapters.md). Add the steps that install what it needs. For a lock in
-# Go, run its go test in CI instead (docs/how-to/go-test.md).
+# adapter (docs/locks.md). Add the steps that install what it needs. For a lock in
+# Go, run its go test in CI instead (docs/locks.md).
 # Replace OWNER/holdfast with your copy of holdfast's repository.
 # The shards run the suite. The last job merges their results and writes the job summary
 # and the annotations; require that job in branch protection. It counts a missing shard

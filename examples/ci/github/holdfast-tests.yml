@@ -1,6 +1,6 @@
 # For tests that use the Python package. Copy to .github/workflows/. For the npm or Maven package, or
 # for holdfast.Check, replace the steps that install and run the tests. The package's file is in
-# vendor/ (docs/how-to/install.md#packages).
+# vendor/ (docs/install.md#packages).
 name: holdfast tests
 
 on:

@@ -1,5 +1,5 @@
 # Copy into .gitlab-ci.yml. PROGRAM is the Go main package that registers your locks
-# (docs/how-to/your-own-lock.md). The merge request shows new and fixed findings by
+# (docs/locks.md). The merge request shows new and fixed findings by
 # comparing with the target branch, so the job runs there too.
 holdfast:
   image: golang:1.27

@@ -1,5 +1,5 @@
 # For tests that use the Python, npm or Maven package. Copy .holdfast and the job for your
-# language into .gitlab-ci.yml. The package's files are in vendor/ (docs/how-to/install.md#packages).
+# language into .gitlab-ci.yml. The package's files are in vendor/ (docs/install.md#packages).
 # The default branch and scheduled pipelines get the full searches, and other branches get quick ones.
 .holdfast:
   rules:

@@ -1,5 +1,5 @@
 // For tests that use the Python, npm or Maven package. Keep the stage for your language. The
-// package's files are in vendor/ (docs/how-to/install.md#packages). The agent needs Linux and
+// package's files are in vendor/ (docs/install.md#packages). The agent needs Linux and
 // your language's tools, and Jenkins needs the JUnit plugin. Tests with postgres or migrate also
 // need PostgreSQL on the agent: apt-get install postgresql.
 pipeline {

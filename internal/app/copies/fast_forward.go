@@ -132,6 +132,6 @@ func (r *Runner) verifyFastForward(ctx context.Context, p *facts.Profile, deadli
 		return nil
 	}
 	*f, r.stale = fastForward{disabled: true}, staleRuns{}
-	r.slow("idle time is not fast-forwarded, because that has changed a run; see docs/explanation/speed.md#idle-time")
+	r.slow("idle time is not fast-forwarded, because that has changed a run; see docs/accuracy.md#idle-time")
 	return search.ErrRestart
 }

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-const installGuide = "https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/install.md#macos-and-windows"
+const installGuide = "https://github.com/holdfast-io/holdfast/blob/main/docs/install.md#macos-and-windows"
 
 // programInContainer is where the package's Linux program is mounted, so that any image with
 // glibc and the runtime will do.

@@ -1,6 +1,6 @@
 // Package adapter runs locks written in any language. A separate program, the adapter, reads
 // calls from its standard input and writes answers to its standard output. A small YAML file,
-// the lock file, says how to start it and what the lock guarantees; see docs/how-to/adapters.md.
+// the lock file, says how to start it and what the lock guarantees; see docs/lock-reference.md.
 //
 // In the simulator the adapter runs in virtual time, provided by package virtual. Package
 // protocol defines the calls and answers.

@@ -165,7 +165,7 @@ func (c *comparison) quickest() time.Duration {
 func (c *comparison) methodSection() {
 	c.heading(2, "Method")
 	c.text(fmt.Sprintf("The faults run in virtual time, with a TTL of 10 s. Sentinel, Redis Cluster, etcd, ZooKeeper and "+
-		"PostgreSQL are [their real servers](../explanation/virtual-servers.md), and the other rows use the simulated "+
+		"PostgreSQL are [their real servers](../../docs/servers.md), and the other rows use the simulated "+
 		"Redis. Each case below was run %s. An outcome seen in every run is still not certain: the 95 percent Wilson "+
 		"confidence interval of its rate is %s, and that of an outcome never seen is %s. Each fault is injected at the "+
 		"worst moment. **The rates do not estimate how often this happens in production.**",
@@ -381,7 +381,7 @@ func millis(d time.Duration) string { return fmt.Sprintf("%.2f ms", float64(d.Mi
 // reproduceSection writes the commands that reproduce the page.
 func (c *comparison) reproductionSection() {
 	c.heading(2, "Reproducing the results")
-	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out docs/findings/comparison.md", c.seeds))
+	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out tests/studies/comparison.md", c.seeds))
 	key, _ := systems()[1].caseFor(faultCases()[0])
 	c.text("A single run with its timeline, and the first two questions for one system:")
 	c.block("sh", runs.Repeat(key.Job(1)), "holdfast explore etcd --within example --quick",

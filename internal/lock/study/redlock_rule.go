@@ -16,7 +16,8 @@ func (p *page) rule() {
 		"five nodes, an acquire of 0.1 s, work of 5 s, pauses of 4 s and clock steps of 2 s, the TTL must " +
 		"exceed 11.1 s. At 10 s, the lock survives either fault alone, and both together give two holders and a" +
 		" lost write.")
-	p.text("![The work and the pauses that Redlock survives with a TTL of 10 s](../pictures/safe-region.png)")
+	p.text("![The work and the pauses that Redlock survives with a TTL of 10 s]" +
+		"(../../docs/pictures/safe-region.png)")
 	p.list(
 		"**Acquire** includes the wait for nodes that do not answer: 50 ms for each in `redlock`, and 5 s in "+
 			"[redsync](#a-silent-minority-costs-redsync-one-read-timeout).",
@@ -28,7 +29,7 @@ func (p *page) rule() {
 			"(Redlock's per-node counters are not one), and have the resource reject stale tokens.",
 	)
 	p.text("The rule is for a holder that does not renew its lease. For the limits of any lock, [search within " +
-		"your own bounds](../bounds.md):")
+		"your own bounds](../../docs/bounds.md):")
 	p.block("sh", "holdfast explore --print-bounds > bounds.yaml", "holdfast explore redlock --within bounds.yaml")
 	p.oddNodes()
 	p.lateRelease()

@@ -1,5 +1,5 @@
 // Implements holdfast's adapter protocol for a lock; types.d.ts documents the lock's methods.
-// https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md describes the protocol.
+// https://github.com/holdfast-io/holdfast/blob/main/docs/lock-reference.md describes the protocol.
 'use strict'
 const readline = require('node:readline')
 

@@ -1,5 +1,5 @@
 // Package generator draws programs whose verdicts are known, and grades the verdicts that holdfast gives them.
-// Package tests/generated connects it to holdfast, and docs/explanation/generated-programs.md has the results.
+// Package tests/generated connects it to holdfast, and docs/accuracy.md has the results.
 //
 // The answers have two sources. The generator plants one bug or none, and program/bugs.go lists the causes that count
 // as a right diagnosis; an LLM wrote that table from the pages of the causes. Package model then runs the same program.

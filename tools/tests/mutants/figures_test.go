@@ -27,7 +27,7 @@ func TestFigures(t *testing.T) {
 			}
 		}
 		others := len(r) - count[stopped] - count[unknown] - count["missed"]
-		demandText(t, "docs/explanation/mutants.md", fmt.Sprintf("| `%s` | %d | %d | %d | %d | %d |",
+		demandText(t, "docs/accuracy.md", fmt.Sprintf("| `%s` | %d | %d | %d | %d | %d |",
 			lock, len(r), count[stopped], count[unknown], others, count["missed"]))
 		all, failed, missed = all+len(r), failed+count[stopped]+count[unknown], missed+count["missed"]
 	}

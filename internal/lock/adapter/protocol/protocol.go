@@ -1,5 +1,5 @@
 // Package protocol defines the lines of text that holdfast and an adapter exchange on the
-// adapter's standard input and output. docs/how-to/adapters.md describes them for adapter authors.
+// adapter's standard input and output. docs/lock-reference.md describes them for adapter authors.
 //
 // It only formats and parses: it starts no programs.
 package protocol

@@ -238,7 +238,7 @@ func (r *Report) Remarks() []string {
 		out = append(out, fmt.Sprintf(remark, r.parts[0].lock.Store))
 	}
 	return append(out, "All rates are per year, with 95% intervals. Not simulated: three faults at once, "+
-		"two of one kind, late messages and clocks that run fast; see docs/explanation/risk-model.md.")
+		"two of one kind, late messages and clocks that run fast; see docs/tools.md.")
 }
 
 // describe summarizes an input file.

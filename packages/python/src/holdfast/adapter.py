@@ -1,6 +1,6 @@
 """Implements holdfast's adapter protocol for a lock.
 
-https://github.com/holdfast-io/holdfast/blob/main/docs/how-to/adapters.md describes the protocol.
+https://github.com/holdfast-io/holdfast/blob/main/docs/lock-reference.md describes the protocol.
 """
 
 import functools
