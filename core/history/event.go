@@ -24,7 +24,7 @@ type Header struct {
 	Events   int    `json:"events,omitempty"`
 	Scenario string `json:"scenario"`
 	Lock     string `json:"lock"`
-	// Resource is "plain", "guarded" or "checked".
+	// Resource is "plain", "guarded", "checked" or "issuing".
 	Resource string `json:"resource"`
 	// ResourceStorage is the address of the resource's database, without any password. It is empty
 	// if the resource was in memory.

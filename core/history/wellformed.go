@@ -125,7 +125,7 @@ func (f *validator) header(h *Header) {
 			f.problem("node %s was given to the lock twice", g.Node)
 		}
 	}
-	if !slices.Contains([]string{"", "plain", "guarded", "checked"}, h.Resource) {
+	if !slices.Contains([]string{"", "plain", "guarded", "checked", "issuing"}, h.Resource) {
 		f.problem("the resource is %q, want plain or guarded", h.Resource)
 	}
 }

@@ -13,6 +13,8 @@
 //     not ordered.
 //   - The holder is not notified when its lease expires. It may extend the lease.
 //
+// [NewRenewing] adds a renewer and an end of validity to that lock.
+//
 // The advisory lock ([NewAdvisory]) belongs to a session, and so to a connection. It has no
 // TTL and no fencing token.
 //

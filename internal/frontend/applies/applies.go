@@ -40,7 +40,7 @@ const (
 	Within     Condition = "requires --within"
 	NotWithin  Condition = "does not apply to a search with --within"
 	ItemBounds Condition = "needs bounds: add within: with the path of their file"
-	Limits     Condition = "needs the limits, which --quick leaves out"
+	Limits     Condition = "is for the whole answer, and --quick prints only the verdict"
 	Pairs      Condition = "limits the search for pairs of faults and requires --faults 2"
 
 	Sweep   Condition = "requires --sweep"
@@ -83,9 +83,9 @@ var Table = []Row{
 	{"gate", "seeds resource on", Scenarios},
 	{"gate", "quick", BuiltInSuite},
 
-	{"explore", "quick png", Within},
+	{"explore", "quick png alternatives", Within},
 	{"explore", "fail-on budget exhaustive drawn clients params", NotWithin},
-	{"explore", "png", Limits},
+	{"explore", "png alternatives", Limits},
 	{"explore", "budget", Pairs},
 	{"explore", "nodes", QuorumLock},
 

@@ -14,6 +14,9 @@
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
 //	witness.go    the scenario that shows a harm, and its description
+//	causes.go     every independent cause of harm
+//	remedies.go   the smallest sets of changes that remove them; changes.go has what can be changed
+//	service.go    whether jobs finish, and the wait after a crash
 //	result.go     the answer; words.go has its phrases, and text.go prints it
 //
 // A limit is found by bisection, and a full search at the rounded value confirms it. On a store without a trace, the
@@ -37,8 +40,11 @@ type Bounds struct {
 	Nodes int `json:"nodes"`
 	// Topology is replicated or sentinel for a lock on one primary that has replicas, and otherwise empty.
 	Topology cluster.Topology `json:"topology,omitempty"`
-	// Resource is guarded if the resource checks the lock's fencing tokens, and plain if not.
+	// Resource is guarded if the resource checks the lock's fencing tokens, issuing if it checks tokens from a
+	// sequence of its own, and otherwise plain.
 	Resource string `json:"resource"`
+	// ClientTimeout is the timeout in the go-redis options that the lock is given, or 0 for the default.
+	ClientTimeout time.Duration `json:"client_timeout_ns,omitempty"`
 	// Work is the longest time from the read to the write.
 	Work time.Duration `json:"work_ns"`
 	// ClockRate is how much faster the nodes' clocks run than the clients': 0.01 is one percent.
@@ -56,7 +62,18 @@ type Bounds struct {
 
 	// Harms lists what must not happen.
 	Harms []Harm `json:"harms"`
+
+	minority minority
 }
+
+// minority is how the nodes behave that a quorum lock does not need.
+type minority int
+
+const (
+	silent    minority = iota // the worst case, which every verdict assumes
+	refusing                  // the holder has a bare majority, but need not wait for the others
+	answering                 // an ordinary day
+)
 
 // Step is a forward step of the clocks of up to Nodes nodes.
 type Step struct {
@@ -178,6 +195,41 @@ func (b Bounds) With(d Dimension, value float64) Bounds {
 		*b.duration(d) = seconds(value)
 	}
 	return b
+}
+
+// HasFaults reports whether any fault may strike a hold.
+func (b Bounds) HasFaults() bool { return b.AtOnce > 0 && len(b.faults()) > 0 }
+
+// Only returns the bounds with only the given kinds of fault, all of which may strike at once.
+func (b Bounds) Only(faults ...Fault) Bounds {
+	only := Bounds{
+		TTL: b.TTL, Nodes: b.Nodes, Topology: b.Topology, Resource: b.Resource, ClientTimeout: b.ClientTimeout,
+		Work: b.Work, ClockRate: b.ClockRate, AtOnce: min(len(faults), b.AtOnce), Harms: b.Harms, minority: b.minority,
+	}
+	if b.Failover.Lag > 0 && b.Topology == "" { // the replica stays
+		only.Topology = cluster.Replicated
+	}
+	for _, f := range faults {
+		switch f {
+		case FaultCrash:
+			only.Crash = b.Crash
+		case FaultFailover:
+			only.Failover = b.Failover
+		case FaultClockStep:
+			only.ClockStep = b.ClockStep
+		default:
+			only = only.With(f.Dimension(), b.Get(f.Dimension()))
+		}
+	}
+	return only
+}
+
+// Dimension returns the bound that decides how much harm a kind of fault does.
+func (f Fault) Dimension() Dimension {
+	return map[Fault]Dimension{
+		FaultPause: Pause, FaultClockStep: ClockStep, FaultCutOff: CutOff, FaultLateMessage: LateMessage,
+		FaultCrash: CrashDowntime, FaultFailover: FailoverDowntime,
+	}[f]
 }
 
 // Scale returns harsher bounds: with a margin of 0.2, the work and every fault are multiplied by 1.2, and

@@ -10,4 +10,6 @@ late-message: 20ms              # one message, to a node or to the resource
 crash: {nodes: 1, aof: everysec, down-at-least: 12s}   # of the machine, not only the process
 # cut-off: 3s                   # the holder reaches no node
 # failover: {lag: 100ms, down-at-least: 5s}
+# client-timeout: 200ms         # of go-redis, for a Go lock; the default is 5s
+# resource: issuing             # the resource issues fencing tokens, and checks them
 harm: [two-holders, lost-update]

@@ -38,6 +38,8 @@ const (
 	MaxAtOnce   = 6 // one fault of each kind
 	MinTTL      = 200 * time.Millisecond
 	MaxDuration = time.Hour
+
+	minClientTimeout = 10 * time.Millisecond // several round trips of the simulator
 )
 
 // Default returns the values of omitted keys. It has no work, which is required.
@@ -53,7 +55,8 @@ type document struct {
 	Work      yamlfile.Duration `yaml:"work"`
 	Nodes     int               `yaml:"nodes"`
 	Topology  string            `yaml:"topology" words:"replicated,sentinel"`
-	Resource  string            `yaml:"resource" words:"guarded,plain"`
+	Resource  string            `yaml:"resource" words:"guarded,plain,issuing"`
+	Timeout   yamlfile.Duration `yaml:"client-timeout"`
 	ClockRate yamlfile.Percent  `yaml:"clock-rate"`
 	AtOnce    int               `yaml:"at-once"`
 	Pause     yamlfile.Duration `yaml:"pause"`
@@ -109,7 +112,7 @@ func (f *document) bounds(p *scenarios.Places) Bounds {
 		Work: rounded(f.Work), ClockRate: float64(f.ClockRate) / 100, AtOnce: f.AtOnce,
 		Pause: rounded(f.Pause), LateMessage: rounded(f.LateMessage), CutOff: rounded(f.CutOff),
 		Failover: Failover{Lag: rounded(f.Failover.Lag), DownAtLeast: rounded(f.Failover.DownAtLeast)},
-		Harms:    Default().Harms,
+		Harms:    Default().Harms, ClientTimeout: rounded(f.Timeout),
 	}
 	if p.Has("/clock-step") {
 		b.ClockStep = Step{By: rounded(f.ClockStep.By), Nodes: f.ClockStep.Nodes}
@@ -140,6 +143,17 @@ func (b Bounds) Validate() error {
 	var errs []error
 	b.check(func(_, format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) })
 	return errors.Join(errs...)
+}
+
+// checkClient is the part of check for the lock's client and the resource that it uses.
+func (b Bounds) checkClient(fail func(path, format string, args ...any)) {
+	if !slices.Contains([]string{scenarios.Guarded, scenarios.Plain, scenarios.Issuing}, b.Resource) {
+		fail("/resource", "%q is not a kind of resource: use guarded, plain or issuing", b.Resource)
+	}
+	if t := b.ClientTimeout; t != 0 && (t < minClientTimeout || t > MaxDuration) {
+		fail("/client-timeout", "a client timeout of %v is out of range: must be between %v and 1h",
+			t, minClientTimeout)
+	}
 }
 
 // check reports each problem with the path of its key in a file.
@@ -188,9 +202,7 @@ func (b Bounds) check(fail func(path, format string, args ...any)) {
 	case b.Topology != "" && !b.Topology.Replicates():
 		fail("/topology", "bounds cannot be searched on the topology %s: use replicated or sentinel", b.Topology)
 	}
-	if b.Resource != scenarios.Guarded && b.Resource != scenarios.Plain {
-		fail("/resource", "%q is not a kind of resource: use guarded or plain", b.Resource)
-	}
+	b.checkClient(fail)
 	if len(b.Harms) == 0 {
 		fail("/harm", "list at least one harm, or omit this key to search for both")
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 const everyKey = `ttl: 20s, nodes: 3, topology: sentinel, resource: plain, work: 5s, clock-rate: 0.5%,
- at-once: 3, pause: 4s,
+ at-once: 3, pause: 4s, client-timeout: 300ms,
  clock-step: {by: 2s, nodes: 2}, late-message: 20ms, cut-off: 3s, crash: {nodes: 2, aof: none, down-at-least: 12s},
  failover: {lag: 100ms, down-at-least: 6s}, harm: lost-update`
 
@@ -23,12 +23,21 @@ func TestEveryKeyArrives(t *testing.T) {
 	want := Bounds{
 		TTL: 20 * time.Second, Nodes: 3, Topology: cluster.Sentinel, Resource: scenarios.Plain, Work: 5 * time.Second,
 		ClockRate: 0.005, AtOnce: 3, Pause: 4 * time.Second, ClockStep: Step{By: 2 * time.Second, Nodes: 2},
-		LateMessage: 20 * time.Millisecond, CutOff: 3 * time.Second,
+		LateMessage: 20 * time.Millisecond, CutOff: 3 * time.Second, ClientTimeout: 300 * time.Millisecond,
 		Crash:    Crash{Nodes: 2, AOF: "none", DownAtLeast: 12 * time.Second},
 		Failover: Failover{Lag: 100 * time.Millisecond, DownAtLeast: 6 * time.Second}, Harms: []Harm{LostUpdate},
 	}
 	if got := parse(t, everyKey); !reflect.DeepEqual(got, want) {
 		t.Errorf("\n got %+v\nwant %+v", got, want)
+	}
+}
+
+func TestFileIsReadBack(t *testing.T) {
+	for _, flow := range []string{everyKey, "work: 1m30s", "work: 1500us, resource: issuing, at-once: 0"} {
+		want := parse(t, flow)
+		if got, err := Parse("bounds.yaml", []byte(want.File())); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%v\n got %+v\nwant %+v", err, got, want)
+		}
 	}
 }
 

@@ -44,8 +44,7 @@ func (s *Search) AddLimits(ctx context.Context, r *Result, dimensions ...Dimensi
 			}
 		}
 	}
-	r.Runs, r.Interrupted = r.Runs+s.runs-before, ctx.Err() != nil
-	r.conclude()
+	s.account(ctx, r, before)
 }
 
 // Limit returns the value of one bound at which the answer changes while the others stay: how far it must

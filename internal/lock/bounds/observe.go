@@ -54,6 +54,9 @@ func (s *Search) execute(ctx context.Context, sc script, scenario *scenarios.Sce
 	if err == nil {
 		err = checkInjection(h)
 	}
+	if errors.Is(err, errCannotRun) {
+		return observation{err: err}
+	}
 	if err != nil {
 		return observation{err: fmt.Errorf("a run failed: %w", err)}
 	}
@@ -61,7 +64,7 @@ func (s *Search) execute(ctx context.Context, sc script, scenario *scenarios.Sce
 	if sc.hasEarlierHold() && o.atGrant.Nth < 2 { // the hold that is tested was never granted
 		o.timeline = &timeline{}
 	}
-	if o.granted > 0 && o.released == 0 {
+	if o.granted > 0 && o.released == 0 && !sc.killsHolder {
 		return observation{err: errors.New("a run ended before the holder had finished")}
 	}
 	if sc.rival > 0 {

@@ -19,7 +19,7 @@ var errNeverGranted = errors.New(
 func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timeline, error) {
 	sc := script{work: time.Millisecond}
 	sc.deployment, b = s.lock.deploy(b)
-	sc.bounds = Bounds{TTL: b.TTL}
+	sc.bounds = Bounds{TTL: b.TTL, ClientTimeout: b.ClientTimeout, minority: b.minority}
 	if sc.topology == cluster.RedisCluster {
 		return sc, nil, errors.New("bounds cannot be searched on Redis Cluster")
 	}
@@ -33,7 +33,7 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 		return sc, nil, probe.err
 	}
 	sc.bounds, sc.setup, sc.work = b, su, b.Work
-	sc.isFenced = probe.hasFence && b.Resource == scenarios.Guarded
+	sc.isFenced = probe.hasFence && b.Resource == scenarios.Guarded || b.Resource == scenarios.Issuing
 	o := s.observe(ctx, sc)
 	if o.err == nil && o.began == 0 {
 		o.err = errNeverGranted
@@ -44,7 +44,7 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 // longestSilence returns how long a minority may stay silent while the holder keeps its first votes, or 0
 // if there is no such limit. A minority that refuses just in time can do more harm than a silent one.
 func (s *Search) longestSilence(ctx context.Context, sc script) (time.Duration, error) {
-	if sc.voters() <= sc.quorum() {
+	if sc.voters() <= sc.quorum() || sc.bounds.minority != silent {
 		return 0, nil
 	}
 	withSilence := func(d time.Duration) script {

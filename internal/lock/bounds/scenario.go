@@ -39,7 +39,7 @@ type script struct {
 	deployment
 	bounds Bounds
 	setup  setup
-	// isFenced reports whether the resource checks tokens that the lock has.
+	// isFenced reports whether the resource checks tokens: those of the lock, or its own.
 	isFenced bool
 	// silence is how long the minority stays silent before it refuses the holder, or 0 for ever.
 	silence time.Duration
@@ -53,6 +53,10 @@ type script struct {
 	// rival is when the rival arrives, or 0 for a run without one. It asks once, unless it polls.
 	rival time.Duration
 	polls bool
+	// retry is the interval at which it polls, if that is not [quickRetry].
+	retry time.Duration
+	// killsHolder ends the holder's process at the grant.
+	killsHolder bool
 	// length is 0 if the end of the hold is not known yet.
 	length time.Duration
 	// portable uses only faults and triggers that real servers support, where there are such.
@@ -77,7 +81,10 @@ func nodeNames(from, to int) []string {
 
 // hasOpener reports whether another client holds the lock first: to refuse the holder, to load the script
 // of a release so that it is one message, or to advance the counters of a fence.
-func (s script) hasOpener() bool { return s.setup != freeLock || s.isFenced }
+func (s script) hasOpener() bool { return s.setup != freeLock || s.hasCounters() }
+
+// hasCounters reports whether the tokens that the resource checks come from the lock.
+func (s script) hasCounters() bool { return s.isFenced && s.bounds.Resource != scenarios.Issuing }
 
 // firstHold is the work of the holder's earlier hold.
 func (s script) firstHold() time.Duration { return min(10*briefHold, s.bounds.TTL/2) }
@@ -125,6 +132,9 @@ func (s script) scenario(lock string) *scenarios.Scenario {
 	for _, f := range s.faults {
 		steps = append(steps, s.stepsOf(f)...)
 	}
+	if s.killsHolder {
+		steps = append(steps, nemesis.Step{When: s.calm.atGrant, Fault: nemesis.Crash{Client: holder}})
+	}
 	return &scenarios.Scenario{
 		Name: "within-bounds", About: "One hold under faults that the bounds allow.",
 		Clients: len(workload.Clients), Locks: []string{lock},
@@ -140,12 +150,12 @@ func (s script) workload() scenarios.Workload {
 	w := scenarios.Workload{
 		Kind: scenarios.Update, Resource: scenarios.Plain, Hold: span(briefHold), Think: span(time.Millisecond),
 		Retry: span(quickRetry), AcquireTimeout: timeout, CallTimeout: timeout, WriteTimeout: timeout,
-		Clients: map[string]scenarios.ClientWorkload{},
+		ClientTimeout: span(s.bounds.ClientTimeout), Clients: map[string]scenarios.ClientWorkload{},
 		// These have no effect here. With their defaults, a file omits them.
 		Patience: nemesis.TTLs(0.2), Stagger: nemesis.TTLs(0.1),
 	}
 	if s.isFenced {
-		w.Resource = scenarios.Guarded
+		w.Resource = s.bounds.Resource
 	}
 	if s.hasOpener() {
 		w.Clients[opener] = scenarios.ClientWorkload{Start: new(span(0)), Rounds: 1}
@@ -166,7 +176,7 @@ func (s script) workload() scenarios.Workload {
 	}
 	w.Clients[holder] = own
 	if s.rival > 0 {
-		rival := scenarios.ClientWorkload{Start: new(span(s.rival)), Rounds: 1}
+		rival := scenarios.ClientWorkload{Start: new(span(s.rival)), Rounds: 1, Retry: span(s.retry)}
 		if !s.polls {
 			rival.Retry = span(s.length)
 		}
@@ -193,7 +203,7 @@ func (s script) setupSteps() nemesis.Plan {
 	if rate := s.bounds.ClockRate; rate > 0 {
 		steps = append(steps, nemesis.Step{Fault: nemesis.Clock{Node: allNodes, Rate: 1 + rate}})
 	}
-	if s.voters() <= s.quorum() {
+	if s.voters() <= s.quorum() || s.bounds.minority == answering {
 		return steps
 	}
 	if s.setup == afterOwnHold { // the first hold lacks n1's vote, so the second can get it before the release arrives
@@ -203,7 +213,7 @@ func (s script) setupSteps() nemesis.Plan {
 			For:   span(s.firstHold() / 2),
 		})
 	}
-	if s.isFenced {
+	if s.hasCounters() {
 		steps = append(steps, s.unequalCounters()...)
 	}
 	return append(steps, s.silenceMinority()...)
@@ -219,6 +229,9 @@ func (s script) silenceMinority() (steps nemesis.Plan) {
 		if s.silentFrom == 0 {
 			return steps
 		}
+	}
+	if s.bounds.minority == refusing {
+		return append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Reset)})
 	}
 	steps = append(steps, nemesis.Step{When: when, Fault: cut(holder, minority, cluster.Drop), For: span(s.silence)})
 	if s.silence == 0 {

@@ -39,6 +39,8 @@ var questions = []struct {
 	{"a fence prevents only the lost update", "basic+fence", pauseAndStep, 2, none},
 	{"unless the resource ignores it", "basic+fence", pauseAndStep + ", resource: plain", 2, 2},
 	{"or its counter is lost", "basic+fence", "work: 5s, crash: {aof: everysec}", 1, 1},
+	{"a resource can issue the tokens", "basic", pauseAndStep + ", resource: issuing", 2, none},
+	{"which replace those of the lock", "basic+fence", "work: 5s, crash: {aof: everysec}, resource: issuing", 1, none},
 	{"two majorities get one token", "redlock+fence", pauseAndStep, 2, 2},
 	{"also after a late release", "redlock+fence", "work: 5s, nodes: 3, late-message: 1s", 1, 1},
 	{"also on four nodes", "redlock+fence", "work: 5s, nodes: 4, late-message: 1s, clock-step: {by: 6s}", 2, 2},
@@ -104,7 +106,6 @@ func TestAnswersAsText(t *testing.T) {
 			b, search := parse(t, bounds), New(lockNamed(t, "basic"))
 			r := search.Verdict(t.Context(), b)
 			search.AddLimits(t.Context(), r)
-			r.AddOther(t.Context(), New(lockNamed(t, "basic+fence")), b)
 			golden.Check(t, name+".txt", r.Text())
 		})
 	}

@@ -19,6 +19,8 @@ type timeline struct {
 	asked, granted, began time.Duration
 	// wrote is when the write reached the resource.
 	wrote time.Duration
+	// isApplied reports whether the resource has accepted that write.
+	isApplied bool
 	// believed is the end of the holder's belief, and released the call of its release.
 	believed, released time.Duration
 	// atGrant and atWrite fire at those events.
@@ -112,7 +114,7 @@ func readTimeline(h *history.History, d deployment) *timeline {
 		case ev.Nemesis != nil && restoresService(ev.Nemesis):
 			r.open(at)
 		case ev.Resource != nil && ev.Resource.Client == holder && ev.Resource.F == history.Write:
-			r.wrote = at
+			r.wrote, r.isApplied = at, ev.Resource.Applied
 		}
 	}
 	if d.topology.Store() {

@@ -1,6 +1,7 @@
 package bounds
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -50,7 +51,7 @@ func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witn
 	shown := s.observe(ctx, sc) // it has been run
 	w := &Witness{
 		Faults: []Fault{}, Steps: []string{}, Setup: sc.describeSetup(),
-		Outcome: describeOutcome(shown.timeline, harm), Summary: shown.harms[harm],
+		Outcome: sc.describeOutcome(shown.timeline, harm), Summary: shown.harms[harm],
 	}
 	for _, f := range sc.faults {
 		w.Faults, w.Steps = append(w.Faults, f.fault), append(w.Steps, sc.describe(f))
@@ -70,14 +71,52 @@ func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witn
 	return w, nil
 }
 
-// describeOutcome returns the times that decide a harm, counted from the holder's request.
-func describeOutcome(t *timeline, harm Harm) string {
+// notableWait is the shortest wait of an acquire that a witness mentions.
+const notableWait = 50 * time.Millisecond
+
+// describeOutcome returns the times that decide a harm, counted from the holder's request. With the work and the
+// faults, they add up.
+func (s script) describeOutcome(t *timeline, harm Harm) string {
 	since := func(at time.Duration) string { return text.Duration(max(at-t.asked, 0).Round(grain)) }
+	steps := []string{"the holder asks at 0s"}
+	if wait := s.waitForMinority(cmp.Or(s.calm, t)); wait >= notableWait {
+		nodes := strings.Join(nodeNames(s.quorum()+1, s.nodes), " and ")
+		steps = append(steps, fmt.Sprintf("waits %s for the silent %s", text.Duration(wait.Round(grain)), nodes))
+	}
+	if t.granted-t.asked >= notableWait {
+		steps = append(steps, "gets the lock at "+since(t.granted))
+	}
+	if renewed := t.lastRenewal(); renewed > 0 {
+		steps = append(steps, "last renews it at "+since(renewed))
+	}
 	end := "believes that it has the lock until " + since(t.believed)
 	if harm == LostUpdate {
 		end = "writes at " + since(t.wrote)
 	}
-	return fmt.Sprintf("the holder asks at 0s and %s; a rival gets the lock at %s", end, since(t.rivalGranted))
+	return fmt.Sprintf("%s; a rival gets the lock at %s", joinWithAnd(append(steps, end)), since(t.rivalGranted))
+}
+
+// waitForMinority returns how long the acquire of a run without faults has waited for nodes that it did not need.
+func (s script) waitForMinority(calm *timeline) time.Duration {
+	hasSilentNodes := s.voters() > s.quorum() && s.bounds.minority == silent
+	if !hasSilentNodes || s.setup != freeLock {
+		return 0
+	}
+	return calm.granted - calm.asked
+}
+
+// lastRenewal returns when the holder last renewed its lease before the lock became free, or 0.
+func (t *timeline) lastRenewal() (at time.Duration) {
+	free := slices.IndexFunc(t.openings, func(o opening) bool { return o.isFree })
+	if t.isUntraced || free < 0 { // a request may be a mere ping
+		return 0
+	}
+	for _, renewal := range t.renewals {
+		if renewal.at < t.openings[free].at-sameMoment {
+			at = renewal.at
+		}
+	}
+	return at
 }
 
 // describe returns one phrase for a fault.

@@ -50,6 +50,9 @@ func (r *Result) Headline() string {
 		verbs := map[Harm]string{TwoHolders: "have two holders", LostUpdate: "lose an update"}
 		can := harms(Unsafe, func(h Harm) string { return verbs[h] }, " and ")
 		return fmt.Sprintf("UNSAFE  %s can %s within your bounds.", subject, can)
+	case NoProgress:
+		return fmt.Sprintf("NO PROGRESS  %s cannot finish a job of %s, even without a fault.",
+			subject, text.Duration(r.Bounds.Work))
 	case NoHarmFound:
 		showed := harms(NoHarmFound, Harm.withArticle, " or ")
 		return fmt.Sprintf("NO HARM FOUND within your bounds: no run of %s showed %s.", subject, showed)
@@ -65,17 +68,6 @@ func (l Limit) Phrase() string {
 	return "at most " + l.Bound.Format(l.Value)
 }
 
-// TTLAdvice describes the limit of the TTL of an unsafe lock. It is empty if that limit is not known.
-func (l Limit) TTLAdvice() string {
-	switch l.Status {
-	case LimitFound:
-		return "needs a TTL of " + TTL.Format(l.Value)
-	case LimitNone:
-		return "no TTL up to " + TTL.Format(l.Value) + " helps"
-	}
-	return ""
-}
-
 // Cell returns the verdict for a table whose columns are harms.
 func (v Verdict) Cell() string {
 	return map[Verdict]string{Unsafe: "yes", NoHarmFound: "none found", Unknown: "unknown"}[v]
@@ -85,3 +77,12 @@ func (v Verdict) Cell() string {
 func (w *Witness) Story() string { return strings.Join(append([]string{w.Setup}, w.Steps...), "; ") }
 
 func capitalize(phrase string) string { return strings.ToUpper(phrase[:1]) + phrase[1:] }
+
+// joinWithAnd returns "a", "a and b" or "a, b and c".
+func joinWithAnd(phrases []string) string {
+	last := len(phrases) - 1
+	if last < 1 {
+		return strings.Join(phrases, "")
+	}
+	return strings.Join(phrases[:last], ", ") + " and " + phrases[last]
+}

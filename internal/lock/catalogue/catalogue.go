@@ -48,7 +48,7 @@ func Mutants() []impl.Spec {
 // Everything returns every lock there is: [All], [Advanced], [ThirdParty],
 // [Variants], [Baselines] and [Mutants].
 func Everything() []impl.Spec {
-	return slices.Concat(own.All(), own.Advanced(), ThirdParty(), Variants(), Baselines(), Mutants())
+	return slices.Concat(own.All(), own.Advanced(), ThirdParty(), Variants(), Baselines(), baselineVariants(), Mutants())
 }
 
 // Unruly returns the locks that panic, exit, spin or hang. They test the harness, and are not listed.

@@ -9,3 +9,5 @@ func ThirdParty() []impl.Spec { return nil }
 
 // Baselines returns nil: the small build omits the clients of other stores.
 func Baselines() []impl.Spec { return nil }
+
+func baselineVariants() []impl.Spec { return nil }

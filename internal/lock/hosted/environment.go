@@ -27,6 +27,8 @@ type node struct {
 	// MasterName and Seeds are those of [impl.Discovery].
 	MasterName string
 	Seeds      []string
+	// The timeouts are those of the go-redis options.
+	DialTimeout, ReadTimeout, WriteTimeout time.Duration
 }
 
 func describe(env impl.Env) *environment {
@@ -35,6 +37,11 @@ func describe(env impl.Env) *environment {
 		described := node{Name: n.Name, Addr: n.Addr}
 		if d := n.Discovery; d != nil {
 			described.MasterName, described.Seeds = d.MasterName, d.Addrs
+		}
+		if n.Options != nil {
+			o := n.Options()
+			described.DialTimeout, described.ReadTimeout = o.DialTimeout, o.ReadTimeout
+			described.WriteTimeout = o.WriteTimeout
 		}
 		e.Nodes = append(e.Nodes, described)
 	}
@@ -82,6 +89,10 @@ func (n node) node() impl.Node {
 		out.Discovery = d
 		out.Connect = func(o *redis.Options) redis.UniversalClient { return redisclient.Cluster(d, o, redis.NewClient) }
 	}
-	out.Options = func() *redis.Options { return redisclient.Simulated(n.Addr, out.Dial) }
+	out.Options = func() *redis.Options {
+		o := redisclient.Simulated(n.Addr, out.Dial)
+		o.DialTimeout, o.ReadTimeout, o.WriteTimeout = n.DialTimeout, n.ReadTimeout, n.WriteTimeout
+		return o
+	}
 	return out
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/text"
 	"github.com/holdfast-io/holdfast/internal/lock/bounds"
+	"github.com/holdfast-io/holdfast/internal/lock/bounds/memo"
 	"github.com/holdfast-io/holdfast/internal/lock/bounds/region"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/ladder"
@@ -36,8 +37,10 @@ var (
 
 // Page is an answer with its pictures.
 type Page struct {
-	// Result may gain limits and other locks until the page is written.
+	// Result may gain limits until the page is written.
 	Result *bounds.Result
+	// Memo has the options for that result. It is nil if they were not compared.
+	Memo *memo.Memo
 	// Region is nil if it was not searched. Hint then explains how to get it.
 	Region *region.Region
 	Hint   string
@@ -49,6 +52,8 @@ type Page struct {
 type witness struct {
 	*bounds.Witness
 	Harms []string
+	// Cause is nil unless the causes were searched.
+	Cause *bounds.Cause
 	// Ladder is the sequence diagram, and Slim its form for narrow screens. Problem explains their absence.
 	Ladder, Slim     template.HTML
 	Caption, Problem string
@@ -57,8 +62,11 @@ type witness struct {
 // New returns the page of a result. It runs the scenario of each witness to draw its schedule.
 func New(ctx context.Context, lock bounds.Lock, r *bounds.Result) *Page {
 	p := &Page{Result: r}
+	for _, c := range r.Causes {
+		p.Witnesses = append(p.Witnesses, witness{Witness: c.Witness, Cause: &c})
+	}
 	for _, a := range r.Answers {
-		if a.Witness != nil {
+		if a.Witness != nil && len(r.Causes) == 0 {
 			p.addWitness(a)
 		}
 	}
@@ -105,6 +113,9 @@ func (w *witness) draw(ctx context.Context, lock bounds.Lock, b bounds.Bounds) e
 
 // Title names the harms and the number of faults that they need.
 func (w witness) Title() string {
+	if w.Cause != nil {
+		return "Cause: " + w.Cause.Heading()
+	}
 	need := "with " + text.Count(len(w.Faults), "fault")
 	if len(w.Faults) == 0 {
 		need = "without any fault"
@@ -136,9 +147,13 @@ func (p *Page) Styles() template.CSS { return template.CSS(CSS) }
 // Picture returns the region as SVG, whose text is escaped.
 func (p *Page) Picture() template.HTML { return template.HTML(p.Region.SVG()) }
 
+// Comparison returns the picture of the options as SVG, whose text is escaped.
+func (p *Page) Comparison() template.HTML { return template.HTML(p.Memo.SVG()) }
+
 var styleOf = map[bounds.Verdict]struct{ label, class string }{
 	bounds.Unsafe:      {"UNSAFE", "violation"},
 	bounds.NoHarmFound: {"NO HARM FOUND", "pass"},
+	bounds.NoProgress:  {"NO PROGRESS", "violation"},
 	bounds.Unknown:     {"UNKNOWN", "unknown"},
 }
 

@@ -61,20 +61,3 @@ func limitCell(a bounds.Answer, d bounds.Dimension) cell {
 		return cell{Text: "no limit found", Note: "tried to " + d.Format(limit.Value), Class: "none"}
 	}
 }
-
-// Others returns a row for each other lock, with the TTL that it needs.
-func (p *Page) Others() []row {
-	var rows []row
-	for _, other := range p.Result.Others {
-		r := row{Name: other.Lock}
-		for _, a := range other.Answers {
-			c := verdictCell(a)
-			if ttl, _ := a.Limit(bounds.TTL); a.Verdict == bounds.Unsafe {
-				c.Note = ttl.TTLAdvice()
-			}
-			r.Cells = append(r.Cells, c)
-		}
-		rows = append(rows, r)
-	}
-	return rows
-}

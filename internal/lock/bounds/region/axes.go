@@ -21,15 +21,19 @@ type Axis struct {
 // leastDuration stands in for 0, which would remove a fault and is no valid work.
 const leastDuration = 0.001
 
-// axesOf chooses the two bounds with the least margin. Their ranges are generous until [Axis.fit] is called.
-func axesOf(r *bounds.Result) (x, y Axis) {
+// axesOf chooses the required bounds, and then those with the least margin. Their ranges are generous until
+// [Axis.fit] is called.
+func axesOf(r *bounds.Result, required []bounds.Dimension) (x, y Axis) {
 	var axes []Axis
 	dimensions := candidates(r.Bounds)
 	for _, d := range dimensions {
 		axes = append(axes, newAxis(r, d))
 	}
 	slices.SortStableFunc(axes, func(a, b Axis) int {
-		return cmp.Or(cmp.Compare(a.margin(), b.margin()), cmp.Compare(relevance(r, b.Bound), relevance(r, a.Bound)))
+		return cmp.Or(
+			cmp.Compare(slices.Index(required, b.Bound), slices.Index(required, a.Bound)),
+			cmp.Compare(a.margin(), b.margin()), cmp.Compare(relevance(r, b.Bound), relevance(r, a.Bound)),
+		)
 	})
 	x, y = axes[0], axes[1]
 	if slices.Index(dimensions, x.Bound) > slices.Index(dimensions, y.Bound) {
@@ -51,15 +55,9 @@ func candidates(b bounds.Bounds) []bounds.Dimension {
 	return append(dimensions, bounds.Pause)
 }
 
-var dimensionOf = map[bounds.Fault]bounds.Dimension{
-	bounds.FaultPause: bounds.Pause, bounds.FaultClockStep: bounds.ClockStep, bounds.FaultCutOff: bounds.CutOff,
-	bounds.FaultLateMessage: bounds.LateMessage, bounds.FaultCrash: bounds.CrashDowntime,
-	bounds.FaultFailover: bounds.FailoverDowntime,
-}
-
 // relevance ranks the bounds that have no limit: those of a witness's faults matter most.
 func relevance(r *bounds.Result, d bounds.Dimension) int {
-	hasDimension := func(f bounds.Fault) bool { return dimensionOf[f] == d }
+	hasDimension := func(f bounds.Fault) bool { return f.Dimension() == d }
 	for _, a := range r.Answers {
 		if a.Witness != nil && slices.ContainsFunc(a.Witness.Faults, hasDimension) {
 			return 1
@@ -70,7 +68,7 @@ func relevance(r *bounds.Result, d bounds.Dimension) int {
 
 func newAxis(r *bounds.Result, d bounds.Dimension) Axis {
 	a := Axis{Bound: d, Yours: r.Bounds.Get(d)}
-	a.Limit, a.HasLimit = limitOf(r, d)
+	a.Limit, a.HasLimit = r.Limit(d)
 	reach := max(a.Yours, a.Limit, r.Bounds.TTL.Seconds())
 	switch {
 	case d == bounds.ClockRate:
@@ -83,24 +81,6 @@ func newAxis(r *bounds.Result, d bounds.Dimension) Axis {
 		a.Mild, a.Harsh = leastDuration, 2*reach
 	}
 	return a
-}
-
-// limitOf returns the value at which one bound changes the overall verdict, if the search has found one.
-func limitOf(r *bounds.Result, d bounds.Dimension) (value float64, ok bool) {
-	for _, a := range r.Answers {
-		if r.Verdict == bounds.Unsafe && a.Verdict == bounds.NoHarmFound { // milder bounds keep it harmless
-			continue
-		}
-		limit, _ := a.Limit(d)
-		switch {
-		case limit.Status == bounds.LimitNone && a.Verdict == bounds.NoHarmFound:
-		case limit.Status != bounds.LimitFound:
-			return 0, false
-		case !ok || d.IsMinimum() == (limit.Value > value):
-			value, ok = limit.Value, true
-		}
-	}
-	return value, ok
 }
 
 // margin is the factor between the bound and its limit, in either direction.

@@ -33,7 +33,7 @@ const (
 
 // Size returns the width and the height of the picture in points.
 func (r *Region) Size() ladder.Point {
-	return ladder.Point{X: width, Y: r.legendTop() + float64(len(r.curves())+1)*rowHeight}
+	return ladder.Point{X: width, Y: r.legendTop() + 2*rowHeight}
 }
 
 func (r *Region) plotTop() float64 {
@@ -55,11 +55,8 @@ func (r *Region) Draw(pen ladder.Pen) {
 	c.shade(Point.isHarmless, Point{X: r.X.Mild, Y: r.Y.Mild}, harmlessFill)
 	c.shade(Point.bordersHarm, Point{X: r.X.Harsh, Y: r.Y.Harsh}, harmfulFill)
 	c.drawAxes()
-	curves := r.curves()
-	for i, curve := range slices.Backward(curves) { // the own lock is on top
-		c.drawCurve(curve, r.legendTop()+float64(i)*rowHeight)
-	}
-	c.say(ladder.Muted, ladder.Start, plotLeft, r.legendTop()+float64(len(curves))*rowHeight, caption)
+	c.drawBoundary()
+	c.say(ladder.Muted, ladder.Start, plotLeft, r.legendTop()+rowHeight, caption)
 	c.drawYours()
 	c.nameArea(Point.isHarmless, Point{X: r.X.Mild, Y: r.Y.Mild}, ownInk, "no harm found")
 	c.nameArea(Point.bordersHarm, Point{X: r.X.Harsh, Y: r.Y.Harsh}, ladder.Alarm, "harm found")
@@ -136,29 +133,27 @@ func (a Axis) label() string {
 	return "longest " + a.Bound.Label()
 }
 
-// drawCurve draws the first boundary of a curve, and its row of the legend.
-func (c *canvas) drawCurve(curve curve, row float64) {
-	boundary, lineWidth := curve.boundaries[0], 1.1
-	if curve.ink == ownInk {
-		lineWidth = 1.6
-	}
+// drawBoundary draws the boundary, and its row of the legend.
+func (c *canvas) drawBoundary() {
+	const lineWidth = 1.6
+	boundary, row := c.Own, c.legendTop()
 	for i, p := range boundary.Points {
 		if p.Kind != Edge {
 			continue
 		}
 		at := c.at(p.X, p.Y)
-		c.dot(curve.ink, at)
+		c.dot(ownInk, at)
 		if i > 0 && boundary.Points[i-1].isHarmless() {
 			previous := c.at(boundary.Points[i-1].X, boundary.Points[i-1].Y)
-			c.pen.Line(curve.ink, lineWidth, curve.dashes, previous, at)
+			c.pen.Line(ownInk, lineWidth, nil, previous, at)
 			c.reserveLine(previous, at)
 		}
 	}
 	if boundary.count(Edge) > 0 {
 		from, to := ladder.Point{X: 10, Y: row}, ladder.Point{X: plotLeft - 6, Y: row}
-		c.pen.Line(curve.ink, lineWidth, curve.dashes, from, to)
+		c.pen.Line(ownInk, lineWidth, nil, from, to)
 	}
-	c.say(curve.ink, ladder.Start, plotLeft, row, curve.label())
+	c.say(ownInk, ladder.Start, plotLeft, row, boundary.label())
 }
 
 func (c *canvas) dot(ink ladder.Ink, at ladder.Point) {

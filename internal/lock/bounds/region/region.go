@@ -22,10 +22,11 @@ type Searcher interface {
 type Region struct {
 	X, Y Axis
 	// Own is the boundary of the lock that was asked about.
-	Own    Boundary
-	Others []Boundary
+	Own Boundary
 
 	result *bounds.Result
+	// changes are those of a remedy that the whole region assumes.
+	changes []bounds.Change
 }
 
 // Boundary has the searched points of one lock, from the mild end of the x axis to the harsh one.
@@ -68,11 +69,12 @@ const maxUnknown = 2
 const negligibleGap = 0.0005
 
 // Find searches the region of a result that has its limits. It searches both ends of the boundary, and at most
-// the given number of points between them. Each costs about as much as one limit.
-func Find(ctx context.Context, s Searcher, result *bounds.Result, between int) *Region {
+// the given number of points between them. Each costs about as much as one limit. It chooses the axes that are not
+// given.
+func Find(ctx context.Context, s Searcher, result *bounds.Result, between int, axes ...bounds.Dimension) *Region {
 	r := &Region{Own: Boundary{Lock: result.Lock}, result: result}
-	r.X, r.Y = axesOf(result)
-	t := tracer{Region: r, searcher: s, bounds: result.Bounds, boundary: &r.Own}
+	r.X, r.Y = axesOf(result, axes)
+	t := tracer{Region: r, searcher: s, bounds: result.Bounds}
 	top, right := t.ends(ctx)
 	r.X.fit(right.X, right.Kind == Edge, result.Bounds)
 	r.Y.fit(top.Y, top.Kind == Edge, result.Bounds)
@@ -86,13 +88,33 @@ func Find(ctx context.Context, s Searcher, result *bounds.Result, between int) *
 	return r
 }
 
-// AddOther adds the boundary of another lock within the bounds b, as [Find] does.
-func (r *Region) AddOther(ctx context.Context, lock string, s Searcher, b bounds.Bounds, between int) {
-	other := Boundary{Lock: lock}
-	t := tracer{Region: r, searcher: s, bounds: b, boundary: &other}
-	top, right := t.ends(ctx)
-	t.connect(ctx, top, right, between)
-	r.Others = append(r.Others, other)
+// WithBoundary is [Find], but it returns nil unless the region has a boundary.
+//
+// If there are several causes of harm, no single bound has a limit, and any two may be harmful everywhere. The axes
+// are then two of the changes of a remedy, whose other changes are applied.
+func WithBoundary(ctx context.Context, s *bounds.Search, result *bounds.Result, between int) *Region {
+	hasLimit := func(d bounds.Dimension) bool { _, ok := result.Limit(d); return ok }
+	var axes []bounds.Dimension
+	var applied []bounds.Change
+	if len(result.Remedies) > 0 && !slices.ContainsFunc(candidates(result.Bounds), hasLimit) {
+		remedy := result.Remedies[0]
+		b := remedy.Confirmed.Bounds
+		for _, c := range slices.Backward(remedy.Changes) {
+			if len(axes) < 2 && slices.Contains(candidates(b), c.Bound) {
+				axes, b = append(axes, c.Bound), b.With(c.Bound, result.Bounds.Get(c.Bound))
+			} else {
+				applied = slices.Insert(applied, 0, c)
+			}
+		}
+		if result = s.Verdict(ctx, b); len(axes) < 2 {
+			s.AddLimits(ctx, result, candidates(b)...)
+		}
+	}
+	r := Find(ctx, s, result, between, axes...)
+	if r.changes = applied; r.Own.count(Edge) == 0 {
+		return nil
+	}
+	return r
 }
 
 // tracer searches the points of one boundary.
@@ -100,7 +122,6 @@ type tracer struct {
 	*Region
 	searcher Searcher
 	bounds   bounds.Bounds
-	boundary *Boundary
 }
 
 // ends returns the limit of each axis while the other is at its mildest.
@@ -121,12 +142,12 @@ func (t tracer) connect(ctx context.Context, top, right Point, between int) {
 		return
 	}
 	if right.Kind == Open { // the boundary leaves the plot at its side
-		right = t.column(ctx, t.X.Harsh, t.ceiling(len(t.boundary.Points)))
+		right = t.column(ctx, t.X.Harsh, t.ceiling(len(t.Own.Points)))
 	}
 	t.add(right)
 	for range between {
 		x, ceiling, ok := t.largestGap()
-		if !ok || ctx.Err() != nil || t.boundary.count(Unknown) >= maxUnknown {
+		if !ok || ctx.Err() != nil || t.Own.count(Unknown) >= maxUnknown {
 			return
 		}
 		t.add(t.column(ctx, x, ceiling))
@@ -135,15 +156,15 @@ func (t tracer) connect(ctx context.Context, top, right Point, between int) {
 
 func (t tracer) add(p Point) {
 	p.X, p.Y = t.X.clamp(p.X), t.Y.clamp(p.Y)
-	t.boundary.Points = append(t.boundary.Points, p)
-	slices.SortStableFunc(t.boundary.Points, func(a, b Point) int {
+	t.Own.Points = append(t.Own.Points, p)
+	slices.SortStableFunc(t.Own.Points, func(a, b Point) int {
 		return cmp.Or(cmp.Compare(t.X.share(a.X), t.X.share(b.X)), cmp.Compare(t.Y.share(b.Y), t.Y.share(a.Y)))
 	})
 }
 
 // ceiling returns the last known point before the ith. No later point can be harsher on the y axis.
 func (t tracer) ceiling(i int) Point {
-	for _, p := range slices.Backward(t.boundary.Points[:i]) {
+	for _, p := range slices.Backward(t.Own.Points[:i]) {
 		if p.Kind != Unknown {
 			return p
 		}
@@ -153,7 +174,7 @@ func (t tracer) ceiling(i int) Point {
 
 // largestGap returns the middle of the two neighbors between which the largest area is undecided.
 func (t tracer) largestGap() (x float64, ceiling Point, ok bool) {
-	points, largest := t.boundary.Points, negligibleGap
+	points, largest := t.Own.Points, negligibleGap
 	for i := 1; i < len(points); i++ {
 		left, right, above := points[i-1], points[i], t.ceiling(i)
 		height := t.Y.share(above.Y)
@@ -192,9 +213,9 @@ func (t tracer) shrink(ctx context.Context, b bounds.Bounds, a Axis, start float
 		switch {
 		case limit.Status == bounds.LimitFound && isInRange:
 		case err != nil:
-			return start, t.boundary.fail(err.Error())
+			return start, t.Own.fail(err.Error())
 		case limit.Status == bounds.LimitUnknown:
-			return start, t.boundary.fail(limit.Reason)
+			return start, t.Own.fail(limit.Reason)
 		default:
 			return a.Mild, Harmful
 		}

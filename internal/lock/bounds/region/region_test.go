@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/internal/lock/bounds"
 	"github.com/holdfast-io/holdfast/reports/ladder"
 )
@@ -192,24 +193,29 @@ func TestFailedSearchesStayUnshaded(t *testing.T) {
 	}
 }
 
-func TestLegendOfOtherLocks(t *testing.T) {
+func TestTheNameOfALockStaysText(t *testing.T) {
 	result := lease.result(t, question)
-	r := Find(t.Context(), lease, result, 4)
-	for i, other := range []formula{renewing, lease, broken, perfect, renewing} {
-		r.AddOther(t.Context(), []string{"a", "b", "c", "<d>", "e"}[i], other, result.Bounds, 6)
-	}
-	var labels []string
-	for _, c := range r.curves() {
-		labels = append(labels, c.label())
-	}
-	want := []string{
-		"limit of mine; nearly the same: b", "limit of a; nearly the same: e",
-		"c: harm found even at the mildest values", "<d>: no harm found in this range",
-	}
-	if !slices.Equal(labels, want) {
-		t.Errorf("the legend is %q, want %q", labels, want)
-	}
-	if svg := r.SVG(); strings.Contains(svg, "<d>") || strings.Contains(svg, "NaN") {
+	result.Lock = "<d>"
+	if svg := Find(t.Context(), lease, result, 4).SVG(); strings.Contains(svg, "<d>") || strings.Contains(svg, "NaN") {
 		t.Errorf("the picture is malformed: %s", svg)
+	}
+}
+
+// No single bound has a limit here, and the two with the least margin would be harmful everywhere.
+func TestSeveralCausesStillHaveABoundary(t *testing.T) {
+	search := bounds.New(bounds.InProcess(own.Basic()))
+	b, err := bounds.Parse("bounds", []byte("{work: 4s, pause: 1m, crash: {aof: none}, at-once: 1, harm: two-holders}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	result := search.Verdict(t.Context(), b)
+	search.AddRemedies(t.Context(), result)
+	r := WithBoundary(t.Context(), search, result, 0)
+	if r == nil || r.Own.count(Edge) == 0 {
+		t.Fatalf("there is no boundary: %+v", r)
+	}
+	result.Remedies = nil
+	if r := WithBoundary(t.Context(), search, result, 0); r != nil && r.Own.count(Edge) == 0 {
+		t.Errorf("a region without a boundary is returned: %+v", r)
 	}
 }

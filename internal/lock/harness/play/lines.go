@@ -16,11 +16,14 @@ type request struct {
 	Acq     int     `json:"acq"`
 	Fence   *uint64 `json:"fence,omitempty"`
 	Seen    int64   `json:"seen"`
+	// Issue asks for the next token of the resource's sequence.
+	Issue bool `json:"issue,omitempty"`
 }
 
 type answer struct {
 	Version int64  `json:"version"`
 	Refused string `json:"refused,omitempty"`
+	Issued  uint64 `json:"issued,omitempty"`
 }
 
 // lineSize is an upper bound on the bytes of a typical line.
@@ -34,12 +37,15 @@ func (r request) line() []byte {
 		b = strconv.AppendUint(append(b, `,"fence":`...), *r.Fence, 10)
 	}
 	b = strconv.AppendInt(append(b, `,"seen":`...), r.Seen, 10)
+	if r.Issue {
+		b = append(b, `,"issue":true`...)
+	}
 	return append(b, '}')
 }
 
 func (a answer) line() []byte {
-	if a.Refused != "" {
-		b, _ := json.Marshal(a) // two plain fields
+	if a.Refused != "" || a.Issued > 0 {
+		b, _ := json.Marshal(a) // plain fields
 		return b
 	}
 	return append(strconv.AppendInt([]byte(`{"version":`), a.Version, 10), '}')

@@ -4,6 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/optional"
@@ -13,6 +17,9 @@ import (
 // BuildLocks builds one lock for each name in the workload, prefixed with mark. If the first is a manager, it
 // provides the others. On error it also returns the locks built so far.
 func BuildLocks(entry impl.Spec, w scenarios.Workload, mark string, env impl.Env) ([]impl.Lock, error) {
+	if timeout := w.ClientTimeout.Of(env.TTL); timeout > 0 {
+		env.Nodes = withTimeout(env.Nodes, timeout)
+	}
 	var locks []impl.Lock
 	for _, name := range w.Names() {
 		env.Name = mark + name
@@ -29,6 +36,22 @@ func BuildLocks(entry impl.Spec, w scenarios.Workload, mark string, env impl.Env
 		locks = append(locks, lock)
 	}
 	return locks, nil
+}
+
+// withTimeout returns the nodes with another timeout in their go-redis options.
+func withTimeout(nodes []impl.Node, timeout time.Duration) []impl.Node {
+	changed := slices.Clone(nodes)
+	for i, node := range nodes {
+		if node.Options == nil { // it is no Redis
+			continue
+		}
+		changed[i].Options = func() *redis.Options {
+			o := node.Options()
+			o.DialTimeout, o.ReadTimeout, o.WriteTimeout = timeout, timeout, timeout
+			return o
+		}
+	}
+	return changed
 }
 
 func forName(manager impl.Manager, name string) (impl.Lock, error) {
