@@ -6,15 +6,13 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/holdfast-io/holdfast/core/text"
 )
 
 // Cause is a smallest set of faults that does harm. It does so even if every other cause is removed.
 type Cause struct {
 	// Faults is empty if the harm needs none.
 	Faults []Fault `json:"faults"`
-	// Wait is how long the acquire waits for a silent node, if the harm needs that wait.
+	// Wait is how long the acquire waits for a silent node, if the harm needs that silence. A renewal may wait too.
 	Wait  time.Duration `json:"wait_ns,omitempty"`
 	Harms []Harm        `json:"harms"`
 	// Witness shows the last of the harms.
@@ -30,7 +28,7 @@ type Cause struct {
 func (c Cause) Heading() string {
 	var parts, harms []string
 	if c.Wait > 0 {
-		parts = append(parts, fmt.Sprintf("a wait of %s for a silent node", text.Duration(c.Wait)))
+		parts = append(parts, "waiting for a silent node")
 	}
 	for _, f := range c.Faults {
 		parts = append(parts, "a "+f.label())

@@ -15,7 +15,7 @@ import (
 func TestTheWaitForASilentNodeIsACause(t *testing.T) {
 	lock := InProcess(impl.Spec{Name: "redsync", New: redsync.New, Quorum: true, FixedTTL: 8 * time.Second})
 	const deployment = "nodes: 3, work: 2s, harm: lost-update, pause: "
-	const wait = "a wait of 5s for a silent node and a pause (lost update)"
+	const wait = "waiting for a silent node and a pause (lost update)"
 
 	r := decide(t, lock, deployment+"2s")
 	wantDecision(t, lock, r, []string{wait}, []string{"client timeout", "fence", "work", "pause"})

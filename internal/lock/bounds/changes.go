@@ -77,8 +77,10 @@ func (l Lock) utmost(b Bounds, settings []setting) Bounds {
 		case s.Bound == TTL:
 		case s.Bound.IsMinimum():
 			b = b.With(s.Bound, max(min(2*b.TTL, MaxDuration).Seconds(), b.Get(s.Bound)))
-		case s.Bound == Work: // nobody can follow the advice to do almost no work
+		case s.Bound == Work && len(settings) == 1:
 			b.Work = max(min(b.Work, b.TTL)/4, precision)
+		case s.Bound == Work: // nobody would give up most of the work, and then make further changes
+			b.Work = max(b.Work/2, precision)
 		case s.Bound == ClockRate:
 			b.ClockRate = 0
 		default:

@@ -32,6 +32,12 @@ func (p *Page) HasLimits() bool {
 	return slices.ContainsFunc(p.Result.Answers, func(a bounds.Answer) bool { return len(a.Limits) > 0 })
 }
 
+// ShowsLimits reports whether the table of limits says more than that no single change helps.
+func (p *Page) ShowsLimits() bool {
+	remedies := p.Result.Remedies
+	return len(remedies) == 0 || len(remedies[0].Changes) == 1
+}
+
 // Limits returns a row for each bound.
 func (p *Page) Limits() []row {
 	var rows []row

@@ -74,7 +74,7 @@ func newAxis(r *bounds.Result, d bounds.Dimension) Axis {
 	case d == bounds.ClockRate:
 		a.Harsh = 1
 	case d.IsMinimum():
-		a.Mild = 1.5 * reach
+		a.Mild = 2 * reach
 	case a.Yours > 0:
 		a.Mild, a.Harsh = min(leastDuration, a.Yours), 2*reach
 	default:
