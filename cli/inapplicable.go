@@ -46,6 +46,7 @@ func (d *dependencies) suiteFacts(s *gate.Suite) applies.Facts {
 	}
 	facts := d.lockFacts(locks...)
 	facts[applies.Simulator] = !cluster.World(s.World).Real()
-	facts[applies.Scenarios] = slices.ContainsFunc(s.Entries, func(e gate.Entry) bool { return e.Within == "" })
+	runsScenarios := func(e gate.Entry) bool { return e.Within == "" }
+	facts[applies.Scenarios] = s.IsAutomatic() || slices.ContainsFunc(s.Entries, runsScenarios)
 	return facts
 }

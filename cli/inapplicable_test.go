@@ -24,8 +24,14 @@ var lacking = map[applies.Condition]map[string]string{
 		"run": "calm --lock store.yaml", "matrix": "--lock store.yaml", "gate": "--lock store.yaml",
 		"explore": "store.yaml", "risk": "--lock store.yaml " + riskInputs, "check-adapter": "store.yaml",
 	},
-	applies.PrimaryLock:  {"gate": "--lock redlock", "explore": "redlock", "risk": "--lock redlock " + riskInputs},
-	applies.QuorumLock:   {"explore": "basic"},
+	applies.PrimaryLock: {"gate": "--lock redlock", "explore": "redlock", "risk": "--lock redlock " + riskInputs},
+	applies.QuorumLock: {
+		"run": "calm --lock basic", "matrix": "--lock basic", "gate": "--lock basic", "explore": "basic",
+		"risk": "--lock basic " + riskInputs,
+	},
+	applies.OwnQuorum:    {"run": "calm --topology replicated", "matrix": "--topology replicated"},
+	applies.SlowWork:     {"run": "calm"},
+	applies.NoSuiteFile:  {"gate": "--config margin.yaml"},
 	applies.Stored:       {"run": "calm --out=", "matrix": "--out="},
 	applies.RandomFaults: {"run": "calm", applies.Item: "runs: [{scenarios: calm, %s}]"},
 	applies.FixedFaults:  {"run": "random-faults"},
@@ -58,13 +64,13 @@ var validValues = map[string]string{
 	"server": "redis-server", "image": "redis", "topology": "sentinel", "report": "always", "nemesis": "slow",
 	"nemesis-interval": "2s", "time-limit": "1m", "fail-on": "bug", "shard": "1/2", "output": "result", "run-id": "7",
 	"png": "plots", "html": "matrix.html", "seeds": "2", "resource": "sqlite", "on": "sim", "clients": "2",
-	"scenarios": "calm", "margin": "20%",
+	"scenarios": "calm", "margin": "20%", "nodes": "3", "work": "1m", "within": "example",
 }
 
 // lackingConfigs is [lacking] for the fields of a configuration.
 var lackingConfigs = map[applies.Condition]holdfast.Config{
 	applies.NoServers: {Servers: servers.Real()}, applies.PrimaryLock: {Quorum: true},
-	applies.FaultSearch: {Scenarios: []string{"calm"}}, applies.Scenarios: {Within: "bounds.yaml"},
+	applies.FaultSearch: {Scenarios: []string{"calm"}}, applies.RedisLock: {Store: "etcd"},
 }
 
 func TestEverySettingOfTheTableIsRefusedWhereItDoesNotApply(t *testing.T) {

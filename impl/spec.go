@@ -79,6 +79,11 @@ type Spec struct {
 	// of every scenario.
 	Topology string
 
+	// Nodes, if not zero, is the number of nodes that a quorum lock is deployed on. It replaces that of every built-in
+	// scenario. HasFixedNodes means that the lock ignores any further nodes, so no run can have another number.
+	Nodes         int  `json:",omitempty"`
+	HasFixedNodes bool `json:",omitempty"`
+
 	// ClientMode is sentinel or cluster for a lock file whose client runs in that mode, and
 	// therefore on no other topology.
 	ClientMode string

@@ -32,6 +32,8 @@ type Case struct {
 	Topology string `json:"topology,omitempty"`
 	Seed     uint64 `json:"seed"`
 	TTLNanos int64  `json:"ttl_ns,omitempty"`
+	// Nodes is the number of nodes that was chosen for a quorum lock, if any.
+	Nodes int `json:"nodes,omitempty"`
 	// TimeLimitNanos is the length of a run with a random nemesis, and 0 for any other run.
 	TimeLimitNanos int64  `json:"time_limit_ns,omitempty"`
 	Status         Status `json:"status"`
@@ -158,7 +160,7 @@ func (r *Report) findingsOf(c *Case) []rating {
 		return nil
 	}
 	if c.Margin != nil {
-		return rateMargin(c)
+		return r.rateMargin(c)
 	}
 	if r.Mode == ModeRandom {
 		return rateIncidents(c)

@@ -27,6 +27,10 @@ type Finding struct {
 	Key string `json:"key,omitempty"`
 	// Defect is set in an entry of a baseline that accepts a defect of a lock in [AnyScenario].
 	Defect AcceptedDefect `json:"defect,omitzero"`
+	// Tolerates is the size that an entry of [ToleranceCheck] records. Nodes is [Case.Nodes] of the gate that has
+	// written an entry. Neither is part of the identity.
+	Tolerates string `json:"tolerates,omitempty"`
+	Nodes     int    `json:"nodes,omitempty"`
 	// Note explains why the finding is accepted. It is not part of the identity.
 	Note string `json:"note,omitempty"`
 	// Schema and Migration are set by the reader for an entry that is older than [BaselineSchema].
@@ -52,7 +56,7 @@ const SearchName = "explore"
 // UnnamedLock is the name of the lock in go test, where a baseline is about one lock.
 const UnnamedLock = "lock-under-test"
 
-func (f Finding) id() Finding { f.Note = ""; return f }
+func (f Finding) id() Finding { f.Note, f.Tolerates, f.Nodes = "", "", 0; return f }
 
 // CompareFindings orders findings as baselines and reports list them.
 func CompareFindings(a, b Finding) int {
@@ -76,7 +80,7 @@ func (f Finding) accepts(found Finding) bool {
 	}
 	isSameBug := f.Cause == found.Cause && (f.Cause != "" || f.Kind == found.Kind)
 	isSame := f.Scenario == found.Scenario && f.Check == found.Check && isSameBug
-	return isSame || f.Migration != nil && f.Migration.Accepts(found)
+	return isSame || f.includesHarm(found) || f.Migration != nil && f.Migration.Accepts(found)
 }
 
 // Accepts reports whether any entry of a baseline stands for a finding.

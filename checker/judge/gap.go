@@ -57,7 +57,7 @@ func (r *Report) Gaps(c *Case) []Gap {
 		return []Gap{{Reason: "not run: " + c.Reason, State: New, Runs: runs, Repeat: c.Repeat}}
 	}
 	if c.Margin != nil {
-		return marginGaps(c)
+		return r.marginGaps(c)
 	}
 	if gap, ok := r.inapplicable(c); ok {
 		return []Gap{gap}

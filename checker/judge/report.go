@@ -242,7 +242,7 @@ func (r *Report) Acceptable() []Finding {
 		}
 	}
 	for _, f := range r.Findings {
-		if !f.Known && !f.Tolerated && !isCovered[f.id()] && f.Check != MarginCheck {
+		if !f.Known && !f.Tolerated && !isCovered[f.id()] && f.Check != MarginCheck && f.Check != ToleranceCheck {
 			out = append(out, f.Finding)
 		}
 	}
@@ -251,7 +251,19 @@ func (r *Report) Acceptable() []Finding {
 			out = append(out, f)
 		}
 	}
+	out = append(out, r.changedTolerances()...)
+	for i := range out {
+		out[i].Nodes = r.chosenNodes(out[i].Lock)
+	}
 	return out
+}
+
+// chosenNodes returns [Case.Nodes] for a lock.
+func (r *Report) chosenNodes(lock string) int {
+	if i := slices.IndexFunc(r.Cases, func(c Case) bool { return c.Lock == lock && c.Nodes > 0 }); i >= 0 {
+		return r.Cases[i].Nodes
+	}
+	return 0
 }
 
 // Narrowed returns the entries that replace an entry of the baseline. An entry that is migrated, or that lacks the
@@ -285,7 +297,7 @@ func (r *Report) compareBaseline(rated []rating) {
 	if r.Mode == ModeRandom { // random runs need not show a known bug
 		return
 	}
-	var seen []Finding
+	seen := r.measuredTolerances()
 	for _, g := range r.NotTested {
 		f, _ := g.Finding()
 		seen = append(seen, f)
@@ -311,7 +323,8 @@ func (r *Report) compareBaseline(rated []rating) {
 func (r *Report) conclusive(f Finding) bool {
 	ran := false
 	isDefect := f.Scenario == AnyScenario
-	if isDefect && !r.acceptsDefects() {
+	isOfOtherNodes := f.Nodes != 0 && f.Nodes != r.chosenNodes(f.Lock)
+	if isDefect && !r.acceptsDefects() || isOfOtherNodes {
 		return false
 	}
 	for i := range r.Cases {

@@ -15,6 +15,8 @@ type Run struct {
 	Topology string `json:"topology"`
 	Seed     uint64 `json:"seed"`
 	TTLNanos int64  `json:"ttl_ns"`
+	// Nodes is the number of nodes of the independent topology, and 0 for any other.
+	Nodes int `json:"nodes,omitempty"`
 	// Verdict is the worst verdict of the checks that apply.
 	Verdict checker.Verdict `json:"verdict"`
 	// Outcome is the kind of the gravest violation (overrun, broken, ...), or the verdict.

@@ -3,6 +3,7 @@ package judge
 import (
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
@@ -23,6 +24,8 @@ type Totals struct {
 	Missing int `json:"missing,omitempty"`
 
 	Topologies Set `json:"topologies,omitempty"`
+	// Nodes has each [Run.Nodes] other than 0.
+	Nodes Set `json:"nodes,omitempty"`
 	// Figures are the sums of the figures of the coverage check, and of the writes and the lost updates.
 	Figures         map[string]int `json:"figures,omitempty"`
 	Linearizability Audit          `json:"linearizability"`
@@ -66,6 +69,9 @@ func TotalsOf(run Run, length time.Duration) Totals {
 	t := Totals{
 		Runs: 1, Time: length, Topologies: Set(run.Topology),
 		Figures: map[string]int{}, Inconclusive: map[string]int{}, Causes: map[string]CauseTotals{},
+	}
+	if run.Nodes > 0 {
+		t.Nodes = Set(strconv.Itoa(run.Nodes))
 	}
 	for _, check := range run.Checks {
 		t.addCheck(check)
@@ -117,7 +123,7 @@ func auditOf(check checker.Result) Audit {
 func (t *Totals) Add(o Totals) {
 	t.Runs, t.Time, t.Judged = t.Runs+o.Runs, t.Time+o.Time, t.Judged+o.Judged
 	t.Failed, t.Missing = t.Failed+o.Failed, t.Missing+o.Missing
-	t.Topologies = t.Topologies.With(o.Topologies.Items()...)
+	t.Topologies, t.Nodes = t.Topologies.With(o.Topologies.Items()...), t.Nodes.With(o.Nodes.Items()...)
 	t.Linearizability, t.Fencing = t.Linearizability.plus(o.Linearizability), t.Fencing.plus(o.Fencing)
 	sum := func(a, b int) int { return a + b }
 	t.Figures, t.Inconclusive = merged(t.Figures, o.Figures, sum), merged(t.Inconclusive, o.Inconclusive, sum)

@@ -65,6 +65,10 @@ type Job struct {
 	Topology string        `json:"topology,omitempty"`
 	Seed     uint64        `json:"seed"`
 	TTL      time.Duration `json:"ttl_ns,omitempty"`
+	// Nodes, if set, overrides the number of nodes of a quorum lock.
+	Nodes int `json:"nodes,omitempty"`
+	// Work, if set, lengthens the holds of the scenario slow-work. Other scenarios ignore it.
+	Work time.Duration `json:"work_ns,omitempty"`
 	// Nemesis lists families of faults, separated by commas. It and NemesisInterval replace the settings of the
 	// scenario's random nemesis, and TimeLimit replaces its length. Other scenarios ignore all three.
 	Nemesis         string        `json:"nemesis,omitempty"`
@@ -110,6 +114,12 @@ func (j Job) Dir(root string) string {
 	leaf := j.World
 	if j.Topology != "" {
 		leaf += "-" + j.Topology
+	}
+	if j.Nodes != 0 {
+		leaf += fmt.Sprintf("-nodes%d", j.Nodes)
+	}
+	if j.Work != 0 {
+		leaf += "-work" + text.Duration(j.Work)
 	}
 	if j.Server != "" { // programs of several versions often have one base name
 		leaf += fmt.Sprintf("-server-%08x", crc32.ChecksumIEEE([]byte(j.Server)))

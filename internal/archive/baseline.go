@@ -87,7 +87,7 @@ func checkEntry(n int, f judge.Finding) error {
 	case f.Check == judge.InvariantCheck && f.Cause == "" && !isUnknown && !isMigrated:
 		return fmt.Errorf("finding %d lacks its cause", n)
 	}
-	if err := judge.CheckAcceptedDefect(f); err != nil {
+	if err := cmp.Or(judge.CheckAcceptedDefect(f), judge.CheckTolerance(f)); err != nil {
 		return fmt.Errorf("finding %d: %w", n, err)
 	}
 	return nil
@@ -114,6 +114,7 @@ func (b *Baseline) Updated(g *judge.Report) *Baseline {
 }
 
 // Add accepts a finding, if it is not there yet. An entry for the same defect is widened, and keeps its note.
+// A tolerated size replaces the earlier one.
 func (b *Baseline) Add(f judge.Finding) {
 	for i, old := range b.Findings {
 		if wider, isSame := old.Widen(f); isSame {
@@ -121,7 +122,8 @@ func (b *Baseline) Add(f judge.Finding) {
 			return
 		}
 		if judge.Has([]judge.Finding{old}, f) {
-			b.Findings[i].Note = cmp.Or(old.Note, f.Note)
+			f.Note = cmp.Or(old.Note, f.Note)
+			b.Findings[i] = f
 			return
 		}
 	}

@@ -29,12 +29,15 @@ const (
 	RedisLock   Condition = "does not apply to a lock on etcd, ZooKeeper or PostgreSQL, which runs no Redis"
 	PrimaryLock Condition = "is for a lock on one Redis primary: leave it out for a quorum lock or another store"
 	QuorumLock  Condition = "applies only to quorum locks"
+	OwnQuorum   Condition = "is for independent nodes that holdfast starts: not for another topology or existing servers"
 
 	RandomFaults Condition = "is for a scenario with random faults, such as random-faults"
 	FixedFaults  Condition = "does not apply to a scenario with random faults"
 	Scenarios    Condition = "does not apply to a search within bounds, which runs no scenarios"
-	FaultSearch  Condition = "is for the fault search, which Config.Scenarios and Config.Within replace"
+	FaultSearch  Condition = "is for the fault search, which Config.Scenarios replaces"
 	BuiltInSuite Condition = "shortens the built-in suite and cannot be used with --config"
+	NoSuiteFile  Condition = "is for the built-in suite: in a suite file, give an item within:"
+	SlowWork     Condition = "is for the scenario slow-work alone"
 	LongSearch   Condition = "is for the plans that --quick leaves out: remove one of them, or add --budget"
 
 	Within     Condition = "requires --within"
@@ -70,10 +73,13 @@ var Table = []Row{
 	{"run matrix gate explore risk check-adapter", "server", RedisLock},
 	{"run matrix", "image", Container},
 	{"gate explore risk", "topology", PrimaryLock},
+	{"run matrix gate explore risk", "nodes", QuorumLock},
+	{"run matrix", "nodes", OwnQuorum},
 	{"run matrix", "report", Stored},
 
 	{"run", "nemesis nemesis-interval time-limit fail-on shard output run-id", RandomFaults},
 	{"run", "verbose auto", FixedFaults},
+	{"run", "work", SlowWork},
 	{"run check", "verbose", Text},
 
 	{"matrix", "steps png", Sweep},
@@ -82,12 +88,12 @@ var Table = []Row{
 
 	{"gate", "seeds resource on", Scenarios},
 	{"gate", "quick", BuiltInSuite},
+	{"gate", "within", NoSuiteFile},
 
 	{"explore", "quick png", Within},
 	{"explore", "fail-on budget exhaustive drawn clients params", NotWithin},
 	{"explore", "png", Limits},
 	{"explore", "budget", Pairs},
-	{"explore", "nodes", QuorumLock},
 
 	{"test", "faults orders", LongSearch},
 
@@ -103,8 +109,8 @@ var Table = []Row{
 
 	{Config, "ServerPath Within Exhaustive", NoServers},
 	{Config, "Topology", PrimaryLock},
+	{Config, "Nodes", RedisLock},
 	{Config, "Exhaustive", FaultSearch},
-	{Config, "Seeds", Scenarios},
 }
 
 // Facts has the conditions that a caller has decided, and whether they hold. The others are not checked, so a command

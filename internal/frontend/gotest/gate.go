@@ -30,13 +30,10 @@ func (s *session) originOf(d judge.Defect) origin { return s.origins[caseID{d.In
 // runGate runs those jobs of the gate whose subtests go test has selected.
 func (s *session) runGate() {
 	s.t.Helper()
-	if s.isOnlyWithin() && !s.gate.Suite.Size.IsExploration() {
-		return
-	}
 	jobs, id, err := s.gate.Plan(s.t.Context())
 	must(s.t, err)
 	savedSubtests := map[string]*subtest{}
-	if slices.ContainsFunc(jobs, func(j gate.Job) bool { return j.Search }) {
+	if slices.ContainsFunc(jobs, func(j gate.Job) bool { return j.Search && !j.IsMargin() }) {
 		savedSubtests = s.loadSavedPlans()
 	}
 	if jobs = s.selectJobs(jobs); len(jobs) == 0 {
@@ -47,21 +44,29 @@ func (s *session) runGate() {
 		if sub != nil && len(c.Omitted) > 0 {
 			sub.stale = c.Omitted[0]
 		}
+		if c.Margin != nil {
+			sub = s.origins[caseID{index: c.Index}].subtest
+		}
 		s.origins[idOf(c)] = origin{from, sub}
 	}
 	s.report = *s.gate.Play(s.t.Context(), jobs, id)
 	s.selectFindings()
+	s.nameMargins()
 }
 
-// selectJobs starts a subtest for each scenario and for the search, and returns the jobs that are to run.
+// selectJobs starts a subtest for each scenario and for each search, and returns the jobs that are to run.
 func (s *session) selectJobs(jobs []gate.Job) (selected []gate.Job) {
 	scenarios := map[string]*subtest{}
 	for _, j := range jobs {
 		var sub *subtest
 		isSelected := false
-		if j.Search {
+		switch {
+		case j.IsMargin():
+			sub = s.startSubtest(s.t, withinSubtest)
+			isSelected = sub != nil
+		case j.Search:
 			sub, isSelected = s.selectSearch()
-		} else {
+		default:
 			if _, isStarted := scenarios[j.Name]; !isStarted {
 				scenarios[j.Name] = s.startSubtest(s.t, j.Name)
 			}

@@ -1,9 +1,17 @@
 package explore
 
 import (
+	"cmp"
+
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
+
+// usualNodes returns the default of [Exploration.Nodes].
+func (e Exploration) usualNodes() int {
+	lock, _ := e.lock() // Run reports the error
+	return cmp.Or(lock.Nodes, 3)
+}
 
 // errorReplies are the errors with which an unhealthy Redis refuses commands. go-redis retries
 // some and returns others at once. A lock may mistake any of them for "already held".

@@ -54,7 +54,11 @@ func (e Exploration) ttlPlans() (out []plan) {
 func (e Exploration) params() []plan {
 	out := append(e.ttlPlans(), e.choices()...)
 	if topology, _ := e.topology(); topology == cluster.Independent {
-		for n := 1; n <= mostParamNodes; n++ {
+		least, most := 1, mostParamNodes
+		if lock, _ := e.lock(); lock.Nodes > 0 { // it need not work on any other number
+			least, most = e.Nodes, e.Nodes
+		}
+		for n := least; n <= most; n++ {
 			out = append(out, e.nodeCounts(n)...)
 		}
 	}

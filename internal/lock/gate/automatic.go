@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/auto"
+	"github.com/holdfast-io/holdfast/internal/lock/probe"
 	"github.com/holdfast-io/holdfast/internal/world/resource/value"
 )
 
@@ -59,15 +60,30 @@ func (l *lister) addAutomatic(name string) error {
 	if err := auto.Check(lock); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+	var within *margin
+	if e.Within != "" {
+		var err error
+		if within, err = e.loadMargin(); err != nil {
+			return err
+		}
+		d := within.bounds.DeploymentOf(lock)
+		e.Topology, e.Nodes, e.TTL = cmp.Or(e.Topology, string(d.Topology)), d.Nodes, d.TTL
+	}
+	if s.choosesScenarios() { // a scenario file may state its own
+		e.Nodes = cmp.Or(e.Nodes, lock.Nodes)
+	}
 	lock.Topology = cmp.Or(e.Topology, lock.Topology)
 	template := archive.Job{
 		Lock: name, World: s.World, Resource: s.Resource, Topology: e.Topology, Server: l.known.ServerOf(name, s.Server),
-		Seed: e.Seed, TTL: e.TTL, Auto: true, Traits: s.Traits,
+		Seed: e.Seed, TTL: e.TTL, Auto: true, Traits: s.Traits, Nodes: l.known.NodesOf(name, e.Nodes),
 	}
 	var firsts []Job
 	add := func(scenario, name string) {
 		j := Job{Job: template, Name: name}
 		j.Scenario = scenario
+		if within != nil && scenario == probe.LongWork {
+			j.Work = within.bounds.Work
+		}
 		firsts = append(firsts, j)
 	}
 	for _, sc := range l.scenarios[0] {
@@ -94,13 +110,17 @@ func (l *lister) addAutomatic(name string) error {
 		search.Scenario, search.World, search.Resource = judge.SearchName, string(cluster.Sim), value.Place{}
 		l.jobs = append(l.jobs, search)
 	}
+	if within != nil {
+		within.isDeployment = true
+		l.addMarginJob(e, within, name)
+	}
 	return nil
 }
 
-// possibleJobs removes the jobs that the automatic suite has chosen and that cannot run with real servers. The first
-// job of each lock lists them as not tested.
+// possibleJobs removes the jobs that the automatic suite has chosen and that cannot run with real servers, or on the
+// lock's nodes. The first job of each lock lists them as not tested.
 func (g Gate) possibleJobs(ctx context.Context, jobs []Job) []Job {
-	if !g.Suite.choosesScenarios() || !cluster.World(g.Suite.World).Real() {
+	if !g.Suite.choosesScenarios() {
 		return jobs
 	}
 	omitted := map[string][]string{}
@@ -121,7 +141,10 @@ func (g Gate) possibleJobs(ctx context.Context, jobs []Job) []Job {
 
 // whyImpossible names a job that cannot run and the reason, or returns "". The run itself reports any error.
 func (g Gate) whyImpossible(ctx context.Context, j Job) string {
-	executor := g.Runner.Executor
+	executor, isReal := g.Runner.Executor, cluster.World(g.Suite.World).Real()
+	if j.IsMargin() || !isReal && (j.Search || j.Nodes == 0) {
+		return ""
+	}
 	lock, err := executor.Lock(j.Lock)
 	switch {
 	case err != nil, j.Search && lock.Simulated():
@@ -137,8 +160,12 @@ func (g Gate) whyImpossible(ctx context.Context, j Job) string {
 	if err != nil {
 		return ""
 	}
-	if why, _ := config.World.Missing(ctx, config.WithDefaults()); why != "" {
-		return j.Name + ": " + why
+	why := config.Misfit
+	if isReal {
+		why, _ = config.World.Missing(ctx, config.WithDefaults())
 	}
-	return ""
+	if why == "" {
+		return ""
+	}
+	return j.Name + ": " + why
 }

@@ -21,9 +21,14 @@ type margin struct {
 	file    string
 	bounds  bounds.Bounds
 	percent float64
+	// isDeployment is [judge.Margin.IsDeployment].
+	isDeployment bool
 }
 
 func (m *margin) at(percent float64) bounds.Bounds { return m.bounds.Scale(percent / 100) }
+
+// name returns the scenario name of the search.
+func (m *margin) name() string { return judge.MarginPrefix + infile.BaseName(m.file) }
 
 // ErrMargin means that the margin of an entry is invalid, although its bounds are valid.
 var ErrMargin = errors.New("the margin is out of range")
@@ -34,13 +39,14 @@ func (e Entry) CheckMargin() error {
 	return err
 }
 
-// loadMargin reads the entry's bounds, and applies its TTL and topology.
+// loadMargin reads the entry's bounds, and applies its TTL, topology and nodes.
 func (e Entry) loadMargin() (*margin, error) {
 	b, err := bounds.Load(e.Within)
 	if err != nil {
 		return nil, err
 	}
 	b.TTL, b.Topology = cmp.Or(e.TTL, b.TTL), cmp.Or(cluster.Topology(e.Topology), b.Topology)
+	b.Nodes = cmp.Or(e.Nodes, b.Nodes)
 	if err := b.Validate(); err != nil {
 		return nil, fmt.Errorf("%s with the suite's TTL and topology: %w", e.Within, err)
 	}
@@ -72,19 +78,23 @@ func (l *lister) addMargin(e Entry) error {
 	case len(only) > 0:
 		locks = slices.DeleteFunc(slices.Clone(locks), func(lock string) bool { return !slices.Contains(only, lock) })
 	}
-	name := judge.MarginPrefix + infile.BaseName(e.Within)
-	if slices.ContainsFunc(l.jobs, func(j Job) bool { return j.Name == name && j.margin.file != m.file }) {
+	if slices.ContainsFunc(l.jobs, func(j Job) bool { return j.Name == m.name() && j.margin.file != m.file }) {
 		return fmt.Errorf("%s and other bounds have the same name: give one of the files another", e.Within)
 	}
 	for _, lock := range locks {
-		job := archive.Job{
-			Scenario: name, Lock: lock, World: string(cluster.Sim), Topology: e.Topology,
-			Server: l.known.ServerOf(lock, l.suite.Server),
-			Seed:   e.Seed, TTL: m.bounds.TTL,
-		}
-		if !slices.ContainsFunc(l.jobs, func(j Job) bool { return j.Job == job && j.margin.percent == m.percent }) {
-			l.jobs = append(l.jobs, Job{Job: job, Index: len(l.jobs), Name: name, Search: true, margin: m})
-		}
+		l.addMarginJob(e, m, lock)
 	}
 	return nil
+}
+
+// addMarginJob lists the search of one lock, unless it is listed already.
+func (l *lister) addMarginJob(e Entry, m *margin, lock string) {
+	job := archive.Job{
+		Scenario: m.name(), Lock: lock, World: string(cluster.Sim), Topology: e.Topology,
+		Server: l.known.ServerOf(lock, l.suite.Server), Nodes: l.known.NodesOf(lock, e.Nodes),
+		Seed: e.Seed, TTL: m.bounds.TTL, Traits: l.suite.Traits,
+	}
+	if !slices.ContainsFunc(l.jobs, func(j Job) bool { return j.Job == job && j.margin.percent == m.percent }) {
+		l.jobs = append(l.jobs, Job{Job: job, Index: len(l.jobs), Name: m.name(), Search: true, margin: m})
+	}
 }

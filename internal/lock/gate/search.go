@@ -32,7 +32,7 @@ func (g Gate) exploration(j Job) explore.Exploration {
 	r := g.Runner
 	return explore.Exploration{
 		Executor: r.Executor, Child: r.Child, Workers: r.Pool, Until: r.Until, Out: r.Root, Done: g.Searched,
-		Lock: j.Lock, Seed: j.Seed, TTL: j.TTL, Topology: cluster.Topology(j.Topology), Server: j.Server,
+		Lock: j.Lock, Seed: j.Seed, TTL: j.TTL, Topology: cluster.Topology(j.Topology), Server: j.Server, Nodes: j.Nodes,
 		Auto: true, Traits: j.Traits, Shrink: auto.FailOn(cmp.Or(g.LockFailOn[j.Lock], g.FailOn)),
 	}
 }
@@ -71,7 +71,7 @@ func (g Gate) runSearch(ctx context.Context, j Job, regressions []plannedCase) (
 	if !g.Saved.Only {
 		var whole judge.Case
 		whole, planned = g.search(ctx, j)
-		whole.Index = j.Index
+		whole.Index, whole.Nodes = j.Index, j.Nodes
 		cases = append(cases, whole)
 	}
 	for i, c := range append(planned, regressions...) {

@@ -78,6 +78,9 @@ func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (st
 		if j.Server != "" { // its path may differ between the machines of the shards
 			fmt.Fprintln(sum, "real servers")
 		}
+		if j.Nodes != 0 || j.Work != 0 {
+			fmt.Fprintf(sum, "%d nodes, work of %d\n", j.Nodes, j.Work)
+		}
 		if j.IsMargin() {
 			encoded, err := json.Marshal(j.margin.bounds)
 			if err != nil {

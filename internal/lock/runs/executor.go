@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/simulator"
 	"github.com/holdfast-io/holdfast/internal/lock/planjson"
+	"github.com/holdfast-io/holdfast/internal/lock/probe"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -71,7 +72,12 @@ func (x Executor) names() []string {
 
 // Configure returns the run configuration for a job, whose world writes its files to dir.
 func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job, dir string) (play.Config, error) {
-	cfg, err := x.configure(fit(s, lock, j), lock, j, dir)
+	fitted, misfit := fit(s, lock, j)
+	cfg, err := x.configure(fitted, lock, j, dir)
+	cfg.Misfit = misfit
+	if err == nil && j.Work > 0 && isBuiltIn(j) && s.Name == probe.LongWork {
+		fitWork(cfg.Scenario, j.Work, cfg.WithDefaults().TTL)
+	}
 	if j.Auto || s.Random != nil || x.confirmsRandom {
 		cfg.StopEarly = stopAtStorm
 	}
@@ -96,11 +102,11 @@ func (x Executor) configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job
 	return c, nil
 }
 
-// fit returns a copy of a scenario as a job runs it.
-func fit(s *scenarios.Scenario, lock impl.Spec, j archive.Job) *scenarios.Scenario {
+// fit returns a copy of a scenario as a job runs it, and [play.Config.Misfit].
+func fit(s *scenarios.Scenario, lock impl.Spec, j archive.Job) (_ *scenarios.Scenario, misfit string) {
 	fitted := *s
-	isBuiltIn := j.Inline == "" && j.Plan == "" && !IsPath(j.Scenario)
-	if isBuiltIn && (j.Auto || lock.File != "") { // the scenario was not written for this lock
+	misfit = fitNodes(&fitted, lock, j)
+	if isBuiltIn(j) && (j.Auto || lock.File != "") { // the scenario was not written for this lock
 		fitted.Suit(lock)
 	}
 	if s.Random != nil {
@@ -109,7 +115,7 @@ func fit(s *scenarios.Scenario, lock impl.Spec, j archive.Job) *scenarios.Scenar
 	if j.Auto {
 		fitted.Expect = nil
 	}
-	return &fitted
+	return &fitted, misfit
 }
 
 // LoadScenario loads a scenario by its built-in name or the path of its YAML file.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
+	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
@@ -43,6 +44,9 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 		Expected: c.Scenario.ExpectedOf(c.Lock.Name), Leaks: res.Leaks, StoodStill: res.StoodStill,
 		VirtualSeconds: res.Virtual.Seconds(), WallSeconds: res.Wall.Seconds(), Repeat: repeat,
 		Refusal: res.Refusal, Processes: res.Processes,
+	}
+	if res.History != nil && c.Topology == cluster.Independent {
+		run.Nodes = res.History.Header.Nodes
 	}
 	switch {
 	case res.Skipped != "":
