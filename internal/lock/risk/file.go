@@ -29,6 +29,8 @@ type Setting struct {
 	Observed time.Duration
 	// Work is the path of a table of holds, which replaces Use.Hold.
 	Work string
+	// IsWorkOnlyTiming keeps Use.Hold, so that the table only supplies Use.Every.
+	IsWorkOnlyTiming bool
 }
 
 // Unset returns the default setting, with assumed rates.
@@ -46,6 +48,11 @@ func (s Setting) Load() (model.Question, error) {
 		}
 		if q = q.With(w); q.Use.Every == 0 {
 			return q, fmt.Errorf("%s: cannot determine how often the lock is taken: %w; to state it yourself, pass --every 1m", s.Work, w.Untimed)
+		}
+		if s.IsWorkOnlyTiming {
+			every := q.Use.Every
+			q = s.Question
+			q.Use.Every = every
 		}
 	}
 	var read []os.FileInfo
@@ -70,6 +77,7 @@ func (s Setting) Load() (model.Question, error) {
 type document struct {
 	Lock       string   `yaml:"lock"`
 	TTL        duration `yaml:"ttl"`
+	Nodes      int      `yaml:"nodes"`
 	Every      duration `yaml:"every"`
 	Hold       duration `yaml:"hold"`
 	Work       string   `yaml:"work"`
@@ -156,6 +164,7 @@ func Parse(path string, data []byte) (Setting, error) {
 		return Setting{}, err
 	}
 	s.Lock, s.TTL, s.Resource, s.Observed = doc.Lock, time.Duration(doc.TTL), doc.Resource, time.Duration(doc.Observed)
+	s.Nodes = doc.Nodes
 	s.Use = model.Use{Every: time.Duration(doc.Every), Hold: time.Duration(doc.Hold), Clients: doc.Clients}
 	beside := func(name string) string {
 		if name == "" || filepath.IsAbs(name) {

@@ -10,6 +10,8 @@ type Answer struct {
 	Lock     string        `json:"lock"`
 	TTL      time.Duration `json:"ttl_ns"`
 	Resource string        `json:"resource"`
+	// Nodes is the number of nodes of a quorum lock, and 0 for any other.
+	Nodes int `json:"nodes,omitempty"`
 	// TwoHolders and LostWrite are the totals over all causes.
 	TwoHolders Estimate `json:"two_holders"`
 	LostWrite  Estimate `json:"lost_write"`

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -86,18 +87,20 @@ func (c *cause) appliesTo(q Question, lock impl.Spec) bool {
 }
 
 // nodesOf returns how many nodes a lock uses.
-func nodesOf(lock impl.Spec) int {
+func (q Question) nodesOf(lock impl.Spec) int {
 	switch {
 	case lock.Store != "":
 		return new(scenarios.Scenario).NodesOf(cluster.Topology(lock.Store))
 	case lock.Quorum:
-		return voters
+		return q.voters(lock)
 	}
 	return 1
 }
 
-// voters is the number of nodes of a quorum lock.
-const voters = 5
+// voters returns the number of nodes that a lock has if it needs a quorum.
+func (q Question) voters(lock impl.Spec) int {
+	return cmp.Or(q.Nodes, lock.Nodes, bounds.Default().Nodes)
+}
 
 // elects reports whether the runs of a part have servers that elect their primary.
 func (p *part) elects() bool {

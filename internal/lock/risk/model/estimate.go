@@ -67,7 +67,7 @@ func (p *part) exposure() float64 {
 	case p.cause == pausing:
 		return float64(Year) / float64(q.Pauses.Observed) * p.busyShare()
 	case p.cause.onNodes:
-		return p.cause.rate(&q.Causes).Yearly * float64(nodesOf(p.lock)) * p.busyShare()
+		return p.cause.rate(&q.Causes).Yearly * float64(q.nodesOf(p.lock)) * p.busyShare()
 	}
 	return p.cause.rate(&q.Causes).Yearly * p.busyShare()
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/internal/lock/bounds"
 	"github.com/holdfast-io/holdfast/internal/lock/risk/pauses"
 )
 
@@ -62,6 +63,8 @@ type Question struct {
 	// empty, is a redis-server or valkey-server that replaces the simulator's model of Redis.
 	Topology cluster.Topology
 	Server   string
+	// Nodes is the number of nodes of a quorum lock. The default is the lock's own, or 5.
+	Nodes int
 
 	work  pauses.Log // see With
 	holds int        // simulated per cause
@@ -90,6 +93,8 @@ func (q Question) Check() error {
 		return fmt.Errorf("the longest hold takes %v; the limit is %v", q.work.Longest(), maxHold)
 	case u.Hold > u.Every:
 		return fmt.Errorf("the lock is taken every %v and held for %v, but a hold cannot outlast the average time between grants; check --every and --hold", u.Every, u.Hold)
+	case q.Nodes < 0 || q.Nodes > bounds.MaxNodes:
+		return fmt.Errorf("%d nodes: 1 to %d are supported", q.Nodes, bounds.MaxNodes)
 	case u.Clients < 2 || u.Clients > maxClients:
 		return fmt.Errorf("%d clients: 2 to %d are supported; a single client needs no lock", u.Clients, maxClients)
 	}

@@ -137,7 +137,7 @@ func (t *trial) scenario() *scenarios.Scenario {
 		Name:     JobName,
 		About:    "One hold, and somebody else who wants the lock.",
 		Topology: map[string]cluster.Topology{scenarios.Default: p.topology()},
-		Nodes:    map[cluster.Topology]int{cluster.Single: 1, cluster.Replicated: 2, cluster.Independent: voters},
+		Nodes:    map[cluster.Topology]int{cluster.Single: 1, cluster.Replicated: 2, cluster.Independent: q.voters(p.lock)},
 		Clients:  2,
 		Locks:    []string{p.lock.Name},
 		Final:    scenarios.Final{Wait: nemesis.TTLs(2)},

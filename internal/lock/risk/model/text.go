@@ -233,6 +233,9 @@ func (r *Report) Remarks() []string {
 			out = append(out, fmt.Sprintf("Assumed for %s: %s.", p.cause.name, rate(&q.Causes).Source))
 		}
 	}
+	if r.Nodes > 0 {
+		out = append(out, fmt.Sprintf("The lock has %s.", count(r.Nodes, "node")))
+	}
 	if len(r.parts) > 0 && r.parts[0].lock.Store != "" {
 		const remark = "On %s, a restarted node keeps its data, and no replica that lags takes over."
 		out = append(out, fmt.Sprintf(remark, r.parts[0].lock.Store))

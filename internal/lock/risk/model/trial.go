@@ -107,7 +107,7 @@ func (p *part) draw(seed uint64, n int) {
 	for i, hold := range p.sampleHolds(seed, n) {
 		busy := p.busy(hold)
 		a, b, late := p.askers(hold)
-		t := &trial{part: p, seed: seed*1_000_003 + uint64(i), node: i % nodesOf(p.lock), weight: a, hold: hold}
+		t := &trial{part: p, seed: seed*1_000_003 + uint64(i), node: i % q.nodesOf(p.lock), weight: a, hold: hold}
 		t.at = time.Duration((float64(i) + rng.Float64()) / float64(n) * float64(busy))
 		from, to := 0.0, a
 		if late {
