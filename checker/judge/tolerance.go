@@ -23,6 +23,8 @@ const NoSize = "none"
 type Tolerance struct {
 	Harm  string `json:"harm"`
 	Bound string `json:"bound"`
+	// IsMinorityPrompt means that no node of a quorum lock was silent: a minority refused the holder at once.
+	IsMinorityPrompt bool `json:"prompt_minority,omitempty"`
 	// Size is a duration, a percentage or [NoSize]. It is empty if it is unknown, for the given Reason.
 	Size   string `json:"size,omitempty"`
 	Reason string `json:"reason,omitempty"`
@@ -69,9 +71,16 @@ func (t Tolerance) strength(size string) float64 {
 
 // entry returns the baseline's entry that records a tolerance of a case.
 func (t Tolerance) entry(c *Case) Finding {
-	return Finding{
-		Lock: c.Lock, Scenario: c.Scenario, Check: ToleranceCheck, Kind: t.Harm + " by " + t.Bound, Tolerates: t.Size,
+	kind := t.Harm + " by " + t.Bound + t.Condition()
+	return Finding{Lock: c.Lock, Scenario: c.Scenario, Check: ToleranceCheck, Kind: kind, Tolerates: t.Size}
+}
+
+// Condition returns the end of a phrase about a tolerance that does not always hold, or "".
+func (t Tolerance) Condition() string {
+	if t.IsMinorityPrompt {
+		return " if no node is silent"
 	}
+	return ""
 }
 
 // recorded returns the size that a baseline has for a tolerance of a case, or "". If go test and the command line have
@@ -117,8 +126,8 @@ func (r *Report) rateTolerances(c *Case) (all []rating) {
 		if _, hasShrunk := t.ShrunkFrom(c, r.accepted()); !hasShrunk {
 			continue
 		}
-		changes = append(changes, fmt.Sprintf("To avoid %s, it tolerates %s; the baseline has %s.",
-			HarmNoun(t.Harm), t.Phrase(), t.recorded(c, r.accepted())))
+		changes = append(changes, fmt.Sprintf("Without %s%s, it tolerates %s; the baseline has %s.",
+			HarmNoun(t.Harm), t.Condition(), t.Phrase(), t.recorded(c, r.accepted())))
 		f := t.entry(c)
 		f.Tolerates = ""
 		all = append(all, rating{Finding: f, State: New})
@@ -148,10 +157,8 @@ func (r *Report) toleranceGaps(c *Case) (gaps []Gap) {
 		if t.Size != "" {
 			continue
 		}
-		gap := Gap{
-			Lock: c.Lock, Scenario: c.Scenario, Reason: "the tolerated " + spelledOut(t.Bound) + " is unknown: " + t.Reason,
-			State: Tolerated, Runs: 1, Repeat: c.Repeat,
-		}
+		reason := "the tolerated " + spelledOut(t.Bound) + " is unknown: " + t.Reason
+		gap := Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: reason, State: Tolerated, Runs: 1, Repeat: c.Repeat}
 		if t.recorded(c, r.accepted()) != "" {
 			gap.State = New
 		}

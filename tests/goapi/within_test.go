@@ -19,21 +19,24 @@ import (
 const withinVariable = "HOLDFAST_WITHIN_CASE"
 
 func TestWithin(t *testing.T) {
-	const file, saved = "bounds.yaml", "testdata/holdfast/TestWithin/within/lock-under-test/two-holders.yaml"
+	const file, saved = "bounds.yaml",
+		"testdata/holdfast/TestWithin/within/payments/two-holders-after-clock-step+pause.yaml"
 	cases := []struct {
 		name   string
 		config holdfast.Config
 		passes bool
 		want   string
 	}{
-		{"unsafe", holdfast.Config{New: redlock.New, Quorum: true, Within: file},
+		{"unsafe", holdfast.Config{Name: "payments", New: redlock.New, Nodes: 3, Within: file},
 			false, `Config.Scenarios to "` + saved},
 		{"replay", holdfast.Config{New: redlock.New, Quorum: true, Scenarios: []string{saved}, Seeds: 1,
 			FailOn: holdfast.SeverityLimit},
 			false, "updates: lost-update"},
-		{"longer TTL", holdfast.Config{New: basic.New, Within: file, TTL: 12 * time.Second}, true, "NO HARM FOUND"},
+		{"longer TTL", holdfast.Config{Name: "payments", New: basic.New, Within: file, TTL: 12 * time.Second},
+			true, "payments within bounds"},
+		{"beside the suite", holdfast.Config{New: basic.New, Within: file}, false, "--- PASS: TestWithin/calm"},
 		{"beside scenarios", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}},
-			false, "--- PASS: TestWithin/calm"},
+			false, "--- FAIL: TestWithin/within"},
 		{"explored", holdfast.Config{New: basic.New, Within: file, Scenarios: []string{"calm"}, Seeds: 1},
 			false, "--- PASS: TestWithin/calm"},
 		{"missing file", holdfast.Config{New: basic.New, Within: "missing.yaml"}, false, "read bounds"},
@@ -51,7 +54,8 @@ func TestWithin(t *testing.T) {
 		switch os.Getenv(withinVariable) {
 		case c.name:
 			t.Setenv("HOLDFAST_TESTDATA", "")
-			if c.name == "explored" {
+			t.Setenv("HOLDFAST_QUICK", "1")
+			if c.name == "explored" || c.name == "unsafe" {
 				holdfast.ExploreWith(t, c.config)
 			} else {
 				holdfast.TestWith(t, c.config)

@@ -56,6 +56,9 @@ type Bounds struct {
 
 	// Harms lists what must not happen.
 	Harms []Harm `json:"harms"`
+
+	// isMinorityPrompt is [Tolerance.IsMinorityPrompt].
+	isMinorityPrompt bool
 }
 
 // Step is a forward step of the clocks of up to Nodes nodes.

@@ -27,7 +27,9 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 	if err != nil {
 		return sc, nil, err
 	}
-	sc.silence = silence
+	if sc.silence = silence; b.isMinorityPrompt {
+		sc.silence = time.Millisecond
+	}
 	probe := s.observe(ctx, sc)
 	if probe.err != nil {
 		return sc, nil, probe.err

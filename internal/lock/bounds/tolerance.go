@@ -89,6 +89,8 @@ type Tolerance struct {
 	Limit
 	// IsNone means that even the mildest value does harm.
 	IsNone bool
+	// IsMinorityPrompt means that the nodes whose votes the holder lacks refuse it at once, instead of staying silent.
+	IsMinorityPrompt bool
 	// Slack is how far two searches of one lock may differ.
 	Slack float64
 }
@@ -97,13 +99,27 @@ type Tolerance struct {
 const leastSlack = 50 * time.Millisecond
 
 // Tolerances returns the tolerance of the work and of each fault of the bounds.
-func (s *Search) Tolerances(ctx context.Context, b Bounds, harm Harm) (all []Tolerance) {
-	_, b = s.lock.deploy(b)
+//
+// A quorum lock may be harmed without any fault, by waiting for a silent minority. It then tolerates no fault at all,
+// however much worse it gets, so each tolerance is also measured without that wait.
+func (s *Search) Tolerances(ctx context.Context, b Bounds, harm Harm) []Tolerance {
+	d, b := s.lock.deploy(b)
+	all := s.measureTolerances(ctx, b, harm)
+	isHarmful, nearMiss := s.Harmful(ctx, b.restrictedTo(), harm)
+	if hasMinority := d.voters() > d.quorum(); hasMinority && (isHarmful || nearMiss != nil) {
+		b.isMinorityPrompt = true
+		all = append(all, s.measureTolerances(ctx, b, harm)...)
+	}
+	return all
+}
+
+func (s *Search) measureTolerances(ctx context.Context, b Bounds, harm Harm) (all []Tolerance) {
 	for _, d := range b.Effective() {
 		if d == TTL {
 			continue
 		}
-		t := Tolerance{Limit: s.Limit(ctx, b.isolating(d), harm, d), Slack: leastSlack.Seconds()}
+		t := Tolerance{Limit: s.Limit(ctx, b.isolating(d), harm, d)}
+		t.IsMinorityPrompt, t.Slack = b.isMinorityPrompt, leastSlack.Seconds()
 		if d == ClockRate { // a rate takes effect over one TTL
 			t.Slack /= b.TTL.Seconds()
 		}
@@ -117,7 +133,8 @@ func (s *Search) Tolerances(ctx context.Context, b Bounds, harm Harm) (all []Tol
 	return all
 }
 
-// WitnessAt returns a run in which one bound does a harm at the given value, without any other fault, or nil.
-func (s *Search) WitnessAt(ctx context.Context, b Bounds, harm Harm, d Dimension, value float64) *Witness {
-	return s.answerAbout(ctx, b.isolating(d).With(d, value), harm).Witness
+// WitnessAt returns a run that does a harm if the bound of a tolerance has the given value, or nil.
+func (s *Search) WitnessAt(ctx context.Context, b Bounds, harm Harm, t Tolerance, value float64) *Witness {
+	b.isMinorityPrompt = t.IsMinorityPrompt
+	return s.answerAbout(ctx, b.isolating(t.Bound).With(t.Bound, value), harm).Witness
 }

@@ -68,8 +68,9 @@ func (g Gate) showShrinkage(ctx context.Context, j Job, c judge.Case, search *bo
 		if !hasShrunk {
 			continue
 		}
-		harm := bounds.Harm(t.Harm)
-		if w := search.WitnessAt(ctx, j.margin.bounds, harm, bounds.Dimension(t.Bound), recorded); w != nil {
+		harm, measured := bounds.Harm(t.Harm), bounds.Tolerance{IsMinorityPrompt: t.IsMinorityPrompt}
+		measured.Bound = bounds.Dimension(t.Bound)
+		if w := search.WitnessAt(ctx, j.margin.bounds, harm, measured, recorded); w != nil {
 			shown := harmOf(j.margin, harm, w)
 			c.Margin.Shrinkage = &shown
 			return g.replay(ctx, j, c, shown)
@@ -79,7 +80,10 @@ func (g Gate) showShrinkage(ctx context.Context, j Job, c judge.Case, search *bo
 }
 
 func toleranceOf(harm bounds.Harm, t bounds.Tolerance) judge.Tolerance {
-	out := judge.Tolerance{Harm: string(harm), Bound: string(t.Bound), IsMinimum: t.Bound.IsMinimum(), Slack: t.Slack}
+	out := judge.Tolerance{
+		Harm: string(harm), Bound: string(t.Bound), IsMinorityPrompt: t.IsMinorityPrompt,
+		IsMinimum: t.Bound.IsMinimum(), Slack: t.Slack,
+	}
 	switch {
 	case t.Status == bounds.LimitUnknown:
 		out.Reason = t.Reason

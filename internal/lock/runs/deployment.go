@@ -36,12 +36,13 @@ func fitNodes(s *scenarios.Scenario, lock impl.Spec, j archive.Job) (whyNot stri
 // mostWork limits [archive.Job.Work], in TTLs, so that a run stays within the size of a history.
 const mostWork = 30
 
-// fitWork lengthens each hold of a scenario to the given work, and the whole run in proportion.
+// fitWork lengthens each hold of a scenario to the given work. The run keeps its number of whole holds, and ends with
+// the last, which would otherwise outlast the final phase.
 func fitWork(s *scenarios.Scenario, work, ttl time.Duration) {
 	work, hold := min(work, mostWork*ttl), s.Workload.Hold.Of(ttl)
 	if work <= hold {
 		return
 	}
-	length := time.Duration(float64(s.Length.Of(ttl)) * float64(work) / float64(hold))
-	s.Workload.Hold, s.Length = nemesis.Span{Fixed: work}, nemesis.Span{Fixed: length.Truncate(time.Millisecond)}
+	holds := s.Length.Of(ttl) / hold
+	s.Workload.Hold, s.Length = nemesis.Span{Fixed: work}, nemesis.Span{Fixed: holds * work}
 }

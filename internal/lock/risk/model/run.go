@@ -133,11 +133,12 @@ func (t *trial) scenario() *scenarios.Scenario {
 		hold = t.next
 	}
 	end := max(hold, t.asks)
+	nodes := map[cluster.Topology]int{cluster.Single: 1, cluster.Replicated: 2, cluster.Independent: q.voters(p.lock)}
 	s := &scenarios.Scenario{
 		Name:     JobName,
 		About:    "One hold, and somebody else who wants the lock.",
 		Topology: map[string]cluster.Topology{scenarios.Default: p.topology()},
-		Nodes:    map[cluster.Topology]int{cluster.Single: 1, cluster.Replicated: 2, cluster.Independent: q.voters(p.lock)},
+		Nodes:    nodes,
 		Clients:  2,
 		Locks:    []string{p.lock.Name},
 		Final:    scenarios.Final{Wait: nemesis.TTLs(2)},

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,7 +18,8 @@ import (
 // a resource that compares versions, which bounds cannot state.
 func (q Question) Within(b bounds.Bounds, lock impl.Spec) Question {
 	d := b.DeploymentOf(lock)
-	q.TTL, q.Nodes, q.Topology = d.TTL, d.Nodes, d.Topology
+	q.TTL, q.Topology = d.TTL, d.Topology
+	q.Nodes = cmp.Or(d.Nodes, b.Nodes) // a report compares any other lock with a quorum lock
 	q.Use.Hold, q.work = b.Work, pauses.Log{}
 	switch {
 	case q.Resource == scenarios.Checked:
