@@ -200,8 +200,8 @@ func (b Bounds) With(d Dimension, value float64) Bounds {
 // HasFaults reports whether any fault may strike a hold.
 func (b Bounds) HasFaults() bool { return b.AtOnce > 0 && len(b.faults()) > 0 }
 
-// Only returns the bounds with only the given kinds of fault, all of which may strike at once.
-func (b Bounds) Only(faults ...Fault) Bounds {
+// only returns the bounds with only the given kinds of fault, in the same deployment.
+func (b Bounds) only(faults ...Fault) Bounds {
 	only := Bounds{
 		TTL: b.TTL, Nodes: b.Nodes, Topology: b.Topology, Resource: b.Resource, ClientTimeout: b.ClientTimeout,
 		Work: b.Work, ClockRate: b.ClockRate, AtOnce: min(len(faults), b.AtOnce), Harms: b.Harms, minority: b.minority,

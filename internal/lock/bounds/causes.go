@@ -139,7 +139,7 @@ func (c causeSearch) run(ctx context.Context, wait time.Duration) {
 
 // try searches one set of faults, and adds it to the result if it does the harm.
 func (c causeSearch) try(ctx context.Context, b Bounds, set []Fault, wait time.Duration) (Cause, bool) {
-	b = b.Only(set...)
+	b = b.only(set...)
 	cause := Cause{Faults: set, Wait: wait, Harms: []Harm{c.harm}}
 	found, err := c.findHarm(ctx, b, c.harm)
 	// Fewer faults may have been too close to their limit for a verdict, or beyond it only with less work.
