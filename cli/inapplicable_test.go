@@ -39,7 +39,9 @@ var lacking = map[applies.Condition]map[string]string{
 		applies.Suite: "{runs: [{within: example}], %s}",
 	},
 	applies.BuiltInSuite: {"gate": "--config margin.yaml"},
-	applies.Within:       {"explore": "basic"},
+	applies.Within:       {"explore": "basic", "run": "random-faults"},
+	applies.NoBounds:     {"run": "random-faults --within example"},
+	applies.VirtualTime:  {"run": "random-faults --on process"},
 	applies.NotWithin:    {"explore": "basic --within example"},
 	applies.ItemBounds:   {applies.Item: "runs: [{scenarios: calm, %s}]"},
 	applies.Limits:       {"explore": "basic --within example --quick"},
@@ -58,7 +60,7 @@ var validValues = map[string]string{
 	"server": "redis-server", "image": "redis", "topology": "sentinel", "report": "always", "nemesis": "slow",
 	"nemesis-interval": "2s", "time-limit": "1m", "fail-on": "bug", "shard": "1/2", "output": "result", "run-id": "7",
 	"png": "plots", "html": "matrix.html", "seeds": "2", "resource": "sqlite", "on": "sim", "clients": "2",
-	"scenarios": "calm", "margin": "20%",
+	"scenarios": "calm", "margin": "20%", "within": "example",
 }
 
 // lackingConfigs is [lacking] for the fields of a configuration.

@@ -111,7 +111,7 @@ func (p *page) randomTable(r *soak.Report) {
 		p.add(strings.TrimRight(line, " "))
 	}
 	p.add("")
-	for _, sentence := range []string{randomLegend, r.FencingSummary(), randomFaults(r)} {
+	for _, sentence := range []string{Printable(r.WithinSummary()), randomLegend, r.FencingSummary(), randomFaults(r)} {
 		if sentence != "" {
 			p.addWrapped("", sentence)
 		}
@@ -156,7 +156,8 @@ func (g *Gate) randomBlock() block {
 		}
 	}
 	table := markdownTable(escaped(randomRows(r, columns)))
-	notes := strings.Join(strings.Fields(randomLegend+" "+r.FencingSummary()+" "+randomFaults(r)), " ")
+	sentences := r.WithinSummary() + " " + randomLegend + " " + r.FencingSummary() + " " + randomFaults(r)
+	notes := strings.Join(strings.Fields(sentences), " ")
 	heading := []string{"### Random faults", "", md(notes), ""}
 	return block{lines: append(heading, table[:2]...), rows: table[2:], what: "table", row: "lock"}
 }

@@ -63,6 +63,8 @@ type Case struct {
 	// Picture is the timeline of a failed case. It is stored here because merging shards has
 	// no access to their histories.
 	Picture []string `json:"picture,omitempty"`
+	// Within is set if the faults of a random test have stayed within bounds.
+	Within Within `json:"within,omitzero"`
 	// Totals is set in Part 0 of a random test, whose Run is the first. Each further Part is a run that was kept.
 	Totals *Totals `json:"totals,omitempty"`
 	// Shrunk has an entry for each cause that this case is the first random run of its lock to show.
@@ -132,6 +134,8 @@ type rating struct {
 	extent     Extent
 	// spread is [Defect.Spread].
 	spread string
+	// isHarm is true for a cause that has done a harm within the bounds of its case.
+	isHarm bool
 }
 
 // matches reports whether an entry of a baseline stands for the finding, whatever its extent.
@@ -192,6 +196,8 @@ func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string)
 	waivable := isSearched || r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
 	isKnown, spread := r.compareWithBaseline(f)
 	switch {
+	case f.isHarm:
+		return New, ""
 	case !f.Severity.AtLeast(r.Threshold(c)), waivable && Waived(f.Violation, waiver):
 		return Tolerated, ""
 	case harmless(f.Violation):

@@ -11,6 +11,7 @@ import (
 // randomTest is the runs of one lock in one scenario with a random nemesis.
 type randomTest struct {
 	lock, scenario string
+	hasBounds      bool
 	Totals
 }
 
@@ -23,7 +24,7 @@ func (r *Report) randomTests() (all []*randomTest) {
 		}
 		n := slices.IndexFunc(all, func(t *randomTest) bool { return t.lock == c.Lock && t.scenario == c.Scenario })
 		if n < 0 {
-			n, all = len(all), append(all, &randomTest{lock: c.Lock, scenario: c.Scenario})
+			n, all = len(all), append(all, &randomTest{lock: c.Lock, scenario: c.Scenario, hasBounds: c.Within.File != ""})
 		}
 		all[n].Add(c.AllRuns())
 	}
@@ -72,19 +73,25 @@ const leastHeldPercent = 5
 // whyWeak returns why the runs have tested little, or "". Too strong a nemesis lets nobody hold the lock, and too
 // weak a one disturbs no holder.
 func (t *randomTest) whyWeak() string {
-	injected, metHold := 0, 0
+	injected, metHold, needsFaults := 0, 0, !t.hasBounds
 	for _, f := range family.All() {
-		injected, metHold = injected+t.Figures[f.FigureInjected()], metHold+t.Figures[f.FigureMetHold()]
+		count, wasDrawn := t.Figures[f.FigureInjected()]
+		injected, metHold, needsFaults = injected+count, metHold+t.Figures[f.FigureMetHold()], needsFaults || wasDrawn
 	}
-	const moreFaults = "use a longer --time-limit, or a shorter --nemesis-interval"
+	moreFaults := "use a longer --time-limit"
+	if !t.hasBounds {
+		moreFaults += ", or a shorter --nemesis-interval"
+	}
 	switch {
 	case t.Judged == 0 || t.Missing > 0 || 2*t.Inconclusive[checks.Coverage] >= t.Runs: // another gap explains that
 		return ""
-	case t.HeldPercent() < leastHeldPercent:
+	case t.HeldPercent() < leastHeldPercent && !t.hasBounds: // their work may be that short
 		return fmt.Sprintf("the lock was held for less than %d %% of the time: "+
 			"use fewer families in --nemesis, or a longer --nemesis-interval", leastHeldPercent)
 	case t.Figures[family.FigureUncontended] == t.Judged:
 		return "no client asked for the lock while another held it"
+	case !needsFaults:
+		return ""
 	case injected == 0:
 		return "no fault was injected: " + moreFaults
 	case metHold == 0:

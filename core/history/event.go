@@ -101,7 +101,7 @@ type Header struct {
 	MinReplicas int `json:"min_replicas,omitempty"`
 	MaxLag      int `json:"max_lag_s,omitempty"`
 	// Random lists the families of the random nemesis that the world could inject, such as "clock,pause", or is
-	// [NoFamily]. It is empty if the run had no random nemesis.
+	// [NoFamily] or [NoFault]. It is empty if the run had no random nemesis.
 	Random string `json:"random,omitempty"`
 	// Stopped is why the run was stopped before its scenario ended. The events up to there are complete.
 	Stopped string `json:"stopped,omitempty"`
@@ -115,6 +115,9 @@ type Header struct {
 
 // NoFamily is the [Header.Random] of a run whose world could inject none of the selected families.
 const NoFamily = "none"
+
+// NoFault is the [Header.Random] of a run within bounds that allow no fault.
+const NoFault = "no-fault"
 
 // Given describes one of the nodes given to a quorum lock, as reported by the node itself.
 type Given struct {

@@ -33,6 +33,7 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
+	"github.com/holdfast-io/holdfast/scenarios/draw"
 )
 
 // The files of a stored run.
@@ -72,6 +73,8 @@ type Job struct {
 	TimeLimit       time.Duration `json:"time_limit_ns,omitempty"`
 	// Short makes such a scenario draw a short run instead of a long one.
 	Short bool `json:"short,omitempty"`
+	// Within, if set, keeps that run within a team's bounds.
+	Within Within `json:"within,omitzero"`
 	// Resource is where the protected resource is stored. Zero means in the harness. Its password is
 	// not saved.
 	Resource value.Place `json:"resource,omitzero"`
@@ -98,6 +101,14 @@ type Job struct {
 	// Both are internal to go test.
 	Probe  string `json:"probe,omitempty"`
 	Traits string `json:"traits,omitempty"`
+}
+
+// Within is a bounds file as it applies to the lock of a job. A stored run therefore needs no file.
+type Within struct {
+	judge.Within
+	Bounds draw.Bounds `json:"bounds"`
+	// Flags are those that have overridden the file, each after a space. The TTL is the job's.
+	Flags string `json:"flags,omitempty"`
 }
 
 // IsRandom reports whether the job is one of the runs into which the time limit of a random nemesis is divided.
@@ -128,6 +139,9 @@ func (j Job) Dir(root string) string {
 	}
 	if !j.NemesisInterval.IsZero() {
 		leaf += "-every" + j.NemesisInterval.String()
+	}
+	if bounds := j.Within.Bounds; !bounds.IsZero() {
+		leaf += fmt.Sprintf("-within-%08x", crc32.ChecksumIEEE(fmt.Append(nil, bounds)))
 	}
 	if j.TimeLimit != 0 {
 		leaf += "-" + text.Duration(j.TimeLimit)

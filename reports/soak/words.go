@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/core/lists"
 	"github.com/holdfast-io/holdfast/core/text"
 )
 
@@ -52,6 +53,32 @@ func (f Faults) String() string {
 		phrase += fmt.Sprintf(" (%d more skipped)", f.Skipped)
 	}
 	return phrase
+}
+
+// WithinSummary names the bounds within which the runs have stayed, and their nodes. It returns "" without bounds.
+func (r *Report) WithinSummary() string {
+	var deployments []string
+	locks := map[string][]string{}
+	for _, l := range r.Locks {
+		if l.Within.File == "" {
+			return ""
+		}
+		on := fmt.Sprintf("%s (%s)", text.Nodes(l.Within.Nodes), l.Topology)
+		deployments, locks[on] = lists.AppendNew(deployments, on), append(locks[on], l.Name)
+	}
+	for i, on := range deployments {
+		deployments[i] = strings.Join(locks[on], ", ") + " on " + on
+	}
+	return fmt.Sprintf("Every run stayed within the bounds of %s: %s.",
+		r.Locks[0].Within.File, strings.Join(deployments, "; "))
+}
+
+// HarmSummary states which harms a cause has done within bounds, or returns "".
+func (c *Cause) HarmSummary() string {
+	if len(c.Harms) == 0 {
+		return ""
+	}
+	return "Within your bounds it leads to " + strings.Join(c.Harms, " and ") + "."
 }
 
 // maxNamedFaults is the size up to which the faults of a shrunk scenario are listed.

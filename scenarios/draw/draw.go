@@ -5,7 +5,7 @@
 // A test has two kinds of run. [Short] lasts a few TTLs, draws its own workload, and has a few kinds of fault, aimed
 // at steps of calls and at single messages. Leaving the other kinds out keeps them from hiding what these would show.
 // [Long] has one workload and all families of faults at once, for what needs accumulated state or a coincidence.
-// [Runs] divides a time limit into both.
+// [Runs] divides a time limit into both. A test within a team's bounds has only runs of [Within] instead.
 //
 // The generator reads only what a lock declares or shows, and never its name, so a mutant gets the runs of its
 // original. The result is an ordinary scenario, which can be saved and shrunk like any other.

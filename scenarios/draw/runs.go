@@ -22,6 +22,8 @@ type Test struct {
 	// TTL is that of every run, unless DrawsTTL is set.
 	TTL      time.Duration
 	DrawsTTL bool
+	// Bounds, if set, make every run one of [Within].
+	Bounds Bounds
 }
 
 // Run is one of the runs into which a test is divided.
@@ -30,7 +32,7 @@ type Run struct {
 	Round       int
 	Seed        uint64
 	TTL, Length time.Duration
-	// IsShort is true for a run of [Short], and false for one of [Long].
+	// IsShort is true for a run of [Short] or [Within], and false for one of [Long].
 	IsShort bool
 }
 
@@ -49,19 +51,28 @@ func Runs(t Test) iter.Seq[Run] {
 	return func(yield func(Run) bool) {
 		r := Run{Seed: t.Seed}
 		for left := t.TimeLimit; left > 0; left -= r.Length {
-			r.IsShort = t.isShort(r.Seed)
-			r.TTL = t.ttl(r)
-			r.Length = t.Scenario.Length.Of(r.TTL)
-			if r.IsShort {
-				r.Length = min(r.Length, t.shortLength(r))
-			}
-			r.Length = min(max(r.Length.Truncate(time.Millisecond), time.Millisecond), left)
-			if !yield(r) {
+			if r = t.complete(r, left); !yield(r) {
 				return
 			}
 			r.Round, r.Seed = r.Round+1, r.Seed+SeedStride
 		}
 	}
+}
+
+// complete returns a run with what its seed decides, given the time that is left.
+func (t Test) complete(r Run, left time.Duration) Run {
+	if !t.Bounds.IsZero() { // the last run is not shortened, or its one long hold would lack rivals
+		r.IsShort, r.TTL, r.Length = true, t.TTL, t.Bounds.length(r.Seed, t.TTL)
+		return r
+	}
+	r.IsShort = t.isShort(r.Seed)
+	r.TTL = t.ttl(r)
+	r.Length = t.Scenario.Length.Of(r.TTL)
+	if r.IsShort {
+		r.Length = min(r.Length, t.shortLength(r))
+	}
+	r.Length = min(max(r.Length.Truncate(time.Millisecond), time.Millisecond), left)
+	return r
 }
 
 // drawnTTLs are mostly short, because a client's own timeouts and retry delays are fixed. Fractions of a second show

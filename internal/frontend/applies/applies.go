@@ -22,9 +22,10 @@ type Condition string
 
 // The conditions.
 const (
-	Simulator Condition = "is for the simulator; --on process runs the redis-server on the PATH"
-	Container Condition = "requires --on container"
-	NoServers Condition = "needs the simulator, and cannot be used with Config.Servers"
+	Simulator   Condition = "is for the simulator; --on process runs the redis-server on the PATH"
+	Container   Condition = "requires --on container"
+	VirtualTime Condition = "needs the simulator, because the delays of real time may exceed the bounds"
+	NoServers   Condition = "needs the simulator, and cannot be used with Config.Servers"
 
 	RedisLock   Condition = "does not apply to a lock on etcd, ZooKeeper or PostgreSQL, which runs no Redis"
 	PrimaryLock Condition = "is for a lock on one Redis primary: leave it out for a quorum lock or another store"
@@ -39,6 +40,7 @@ const (
 
 	Within     Condition = "requires --within"
 	NotWithin  Condition = "does not apply to a search with --within"
+	NoBounds   Condition = "does not apply with --within, whose file sets the faults"
 	ItemBounds Condition = "needs bounds: add within: with the path of their file"
 	Limits     Condition = "needs the limits, which --quick leaves out"
 	Pairs      Condition = "limits the search for pairs of faults and requires --faults 2"
@@ -73,6 +75,10 @@ var Table = []Row{
 	{"run matrix", "report", Stored},
 
 	{"run", "nemesis nemesis-interval time-limit fail-on shard output run-id", RandomFaults},
+	{"run", "within faults", RandomFaults},
+	{"run", "within", VirtualTime},
+	{"run", "faults", Within},
+	{"run", "nemesis nemesis-interval", NoBounds},
 	{"run", "verbose auto", FixedFaults},
 	{"run check", "verbose", Text},
 

@@ -88,6 +88,9 @@ func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (st
 		if j.IsRandom() {
 			fmt.Fprintf(sum, "%q %v %d\n", j.Nemesis, j.NemesisInterval, j.TimeLimit)
 		}
+		if w := j.Within; !w.Bounds.IsZero() { // the path of the file may differ between the machines too
+			fmt.Fprintf(sum, "%+v %q\n", w.Bounds, w.Checks)
+		}
 		if place := j.Resource.String(); place != "" {
 			fmt.Fprintf(sum, "%q\n", place)
 		}

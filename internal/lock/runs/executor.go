@@ -75,7 +75,7 @@ func (x Executor) Configure(s *scenarios.Scenario, lock impl.Spec, j archive.Job
 	if j.Auto || s.Random != nil || x.confirmsRandom {
 		cfg.StopEarly = stopAtStorm
 	}
-	cfg.IsShort = j.Short
+	cfg.IsShort, cfg.Bounds = j.Short, j.Within.Bounds
 	return cfg, err
 }
 
