@@ -9,11 +9,12 @@
 //	plan.go       where faults may strike
 //	scenario.go   the scenario of one run; faults.go has the steps of each fault
 //	resolve.go    the sizes and moments of a plan within given bounds
-//	observe.go    one run; timeline.go reads the hold from its history
+//	observe.go    one run; timeline.go reads the hold from its history, and renewals.go its renewals
 //	stores.go     what differs for etcd, ZooKeeper and PostgreSQL
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
 //	witness.go    the scenario that shows a harm, and its description
+//	random.go     the bounds as they apply to random runs, which test the search
 //	result.go     the answer; words.go has its phrases, and text.go prints it
 //
 // A limit is found by bisection, and a full search at the rounded value confirms it. On a store without a trace, the

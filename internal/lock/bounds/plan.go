@@ -44,6 +44,8 @@ type placement struct {
 	point point
 	// index selects one of the renewals, or of the points of the kind atCleanup.
 	index int
+	// followUp, counted from 1, selects a request of the first renewal after its first one.
+	followUp int
 	// member, counted from 1, is the first member of an ensemble that crashes. Zero is its leader.
 	member int
 	// phase, counted from 1, is when an inWork fault strikes, or when the work before an atWrite fault ends.
@@ -125,6 +127,12 @@ func placementsOf(fault Fault, calm *timeline, d deployment) []placement {
 				add(true, at)
 			}
 		}
+		for i := range calm.followUps {
+			for _, at := range placements { // a pause or a cut-off between two requests begins at the first
+				at.followUp = i + 1
+				add(at.point == atRenewal || fault == FaultLateMessage, at)
+			}
+		}
 	}
 	hasVote, renews := calm.vote != nil, len(calm.renewals) > 0
 	mayRenew := renews || !hasVote // a trace that lacks the vote would also lack a renewal
@@ -176,7 +184,7 @@ func plansOf(su setup, n int, b Bounds, calm *timeline, d deployment) []plan {
 			return
 		}
 		for i, fault := range faults {
-			for _, at := range placementsOf(fault, calm, d) {
+			for _, at := range placementsOf(fault, calm.given(chosen), d) {
 				if isCompatible(su, chosen, at) {
 					extend(append(chosen, at), faults[i+1:])
 				}

@@ -38,6 +38,14 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 	if o.err == nil && o.began == 0 {
 		o.err = errNeverGranted
 	}
+	if o.err == nil && len(o.renewals) == 0 && su == freeLock && b.LateMessage > 0 && b.AtOnce > 1 {
+		waiting := sc
+		waiting.work += b.LateMessage
+		longer := s.observe(ctx, waiting)
+		if o.err = longer.err; o.err == nil {
+			o.timeline = o.withRenewalsOf(longer.timeline)
+		}
+	}
 	return sc, o.timeline, o.err
 }
 
@@ -85,6 +93,7 @@ func (s *Search) resolve(ctx context.Context, b Bounds, p plan) (sc script, ok b
 	if err != nil || len(p.placements) == 0 {
 		return sc, err == nil, err
 	}
+	calm = calm.given(p.placements)
 	sc.calm = calm
 	for _, at := range p.placements {
 		isAfterWork := at.phase > 0 && sc.startOf(at.phase) >= sc.bounds.Work

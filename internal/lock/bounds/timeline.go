@@ -17,8 +17,8 @@ const sameMoment = 5 * time.Millisecond
 type timeline struct {
 	// asked is the first acquire of the hold, and began the start of its work.
 	asked, granted, began time.Duration
-	// wrote is when the write reached the resource.
-	wrote time.Duration
+	// checked is when the holder decided to write, and wrote is when that write reached the resource.
+	checked, wrote time.Duration
 	// believed is the end of the holder's belief, and released the call of its release.
 	believed, released time.Duration
 	// atGrant and atWrite fire at those events.
@@ -28,9 +28,15 @@ type timeline struct {
 	// earlier are the holder's commands on n1 before its last vote: those of an earlier hold's release, or
 	// of refused attempts.
 	earlier []command
-	// vote is its last command on the last pivot before the grant. renewals are those during the hold.
-	vote     *command
-	renewals []command
+	// vote is its last command on the last pivot before the grant. renewals has the first command of each call
+	// during the hold, and followUps the further ones of the first call. lastOfHold is the time of the latest.
+	vote                *command
+	renewals, followUps []command
+	lastOfHold          time.Duration
+	// extensions are the commands of the hold that have postponed the expiry of a key.
+	extensions []command
+	// withLateWrite is set in a run without faults whose hold has renewals only if its write is late.
+	withLateWrite *timeline
 	// isUntraced reports whether those are only times of requests, of which requests fall into the hold's first TTL.
 	isUntraced bool
 	requests   int
@@ -53,7 +59,8 @@ type opening struct {
 
 // command is one command of the holder on a node.
 type command struct {
-	at         time.Duration
+	// at is its time in the run, and clock its time on the node.
+	at, clock  time.Duration
 	node, name string
 	// call fires at the holder's last call before the command, and nth counts the commands of that name
 	// since then. A strike cannot count from the start: it also counts requests that the trace lacks.
@@ -89,6 +96,8 @@ type timelineReader struct {
 	keys map[string]map[string]int64
 	// expiries has the first expiry of each key that the hold has set on the pivot.
 	expiries map[string]time.Duration
+	// latestExpiries has the present expiry of each key, by the clock of the node that has last set it.
+	latestExpiries map[string]time.Duration
 	// until is the end of validity that the holder was last given.
 	until time.Duration
 }
@@ -98,6 +107,7 @@ func readTimeline(h *history.History, d deployment) *timeline {
 		deployment: d, pivot: cluster.NodeName(d.pivots()), ttl: h.Header.TTL,
 		ops: map[nemesis.Trigger]int{}, commands: map[string]int{},
 		keys: map[string]map[string]int64{}, expiries: map[string]time.Duration{},
+		latestExpiries: map[string]time.Duration{},
 	}
 	for _, ev := range h.Events {
 		at := time.Duration(ev.T)
@@ -109,6 +119,7 @@ func readTimeline(h *history.History, d deployment) *timeline {
 		case ev.Server != nil:
 			r.readKey(at, ev.Server)
 			r.readCommand(ev)
+			r.readExpiry(ev.Server)
 		case ev.Nemesis != nil && restoresService(ev.Nemesis):
 			r.open(at)
 		case ev.Resource != nil && ev.Resource.Client == holder && ev.Resource.F == history.Write:
@@ -149,6 +160,8 @@ func (r *timelineReader) readOp(at time.Duration, op *history.Op) {
 		r.hasFence = op.Fence != nil
 	case op.F == history.Read && op.Type == history.OK:
 		r.began = at
+	case op.F == history.Write && op.Type == history.Invoke:
+		r.checked = at
 	case op.F == history.Lost, op.F == history.Abandon:
 		r.endBelief(at)
 	case op.F == history.Release && op.Type == history.Invoke:
@@ -251,7 +264,7 @@ func (r *timelineReader) readCommand(ev history.Event) {
 	r.commands[s.Node+s.Cmd]++
 	trigger.Nth = r.ops[trigger]
 	c := command{
-		at: at, node: s.Node, name: s.Cmd, trigger: trigger,
+		at: at, clock: time.Duration(s.Clock), node: s.Node, name: s.Cmd, trigger: trigger,
 		call: r.call, nth: r.commands[s.Node+s.Cmd], isPrompt: at-r.calledAt < sameMoment,
 	}
 	r.last = &c
@@ -262,56 +275,28 @@ func (r *timelineReader) readCommand(ev history.Event) {
 		r.sent = append(r.sent, c)
 	}
 	switch {
-	case s.Node != r.pivot:
-	case r.isHolding():
-		r.renewals = append(r.renewals, c)
-	case r.granted == 0:
+	case r.isHolding() && r.decides(s.Node):
+		r.readRenewal(c)
+	case r.granted == 0 && s.Node == r.pivot:
 		r.vote = &c
 	}
 }
 
+// decides reports whether the holder's lease on a node decides when a rival gets in. After a failover that is a
+// former replica.
+func (r *timelineReader) decides(node string) bool { return node == r.pivot || r.topology.Replicates() }
+
+// readExpiry notes whether the holder's latest command has postponed the expiry of a key.
+func (r *timelineReader) readExpiry(ev *history.Server) {
+	if ev.Client != holder || !r.decides(ev.Node) || ev.PTTL <= 0 {
+		return
+	}
+	expiry := time.Duration(ev.Clock) + time.Duration(ev.PTTL)*time.Millisecond
+	if r.isHolding() && expiry > r.latestExpiries[ev.Key]+sameMoment {
+		r.extensions = append(r.extensions, *r.last)
+	}
+	r.latestExpiries[ev.Key] = expiry
+}
+
 // survived reports whether the holder was granted the lock with its first vote, and wrote.
 func (t *timeline) survived() bool { return t.wrote > 0 && t.keptVote }
-
-// shorterWork returns the amounts of work below the present one that may do more harm, because they end
-// just in time: before the holder gives up, or when its lease is oldest.
-func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
-	if t.began == 0 {
-		return nil
-	}
-	var ends []time.Duration
-	if t.wrote == 0 {
-		ends = append(ends, t.believed-time.Microsecond)
-	}
-	if isWriteLate && len(t.renewals) > 0 {
-		// A renewal leaves the client up to a few round trips before a node executes it.
-		for _, renewal := range t.renewals[:t.aimedRenewals()] {
-			ends = append(ends, renewal.at-sameMoment)
-		}
-		ends = append(ends, t.endOfLongestGap()-sameMoment)
-	}
-	if isWriteLate && t.hidesRenewals() { // its renewals are not visible, and resume when a fault ends
-		for _, o := range t.openings {
-			ends = append(ends, o.at)
-		}
-	}
-	var work []time.Duration
-	for _, end := range ends {
-		if w := (end - t.began).Truncate(time.Millisecond); w > 0 && !slices.Contains(work, w) {
-			work = append(work, w)
-		}
-	}
-	return work
-}
-
-// endOfLongestGap returns the time of the renewal that follows the longest time without one.
-func (t *timeline) endOfLongestGap() time.Duration {
-	previous, longest, end := t.granted, time.Duration(0), t.renewals[0].at
-	for _, renewal := range t.renewals {
-		if gap := renewal.at - previous; gap > longest+sameMoment {
-			longest, end = gap, renewal.at
-		}
-		previous = renewal.at
-	}
-	return end
-}
