@@ -67,6 +67,7 @@ var validValues = map[string]string{
 	"nemesis-interval": "2s", "time-limit": "1m", "fail-on": "bug", "shard": "1/2", "output": "result", "run-id": "7",
 	"png": "plots", "html": "matrix.html", "seeds": "2", "resource": "sqlite", "on": "sim", "clients": "2",
 	"scenarios": "calm", "margin": "20%", "nodes": "3", "work": "1m", "within": "example",
+	"alternatives": "etcd", "risk": "risk.yaml",
 }
 
 // lackingConfigs is [lacking] for the fields of a configuration.

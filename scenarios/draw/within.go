@@ -21,6 +21,8 @@ type Bounds struct {
 	ClockRate float64          `json:"clock_rate,omitempty"`
 	AtOnce    int              `json:"at_once"`
 
+	ClientTimeout time.Duration `json:"client_timeout_ns,omitempty"`
+
 	Pause       time.Duration `json:"pause_ns,omitempty"`
 	LateMessage time.Duration `json:"late_message_ns,omitempty"`
 	CutOff      time.Duration `json:"cut_off_ns,omitempty"`
@@ -123,7 +125,7 @@ func (g *bounded) drawContention() {
 	brief, timeout := min(g.TTL/100, g.work), fixed(length+10*time.Second)
 	w := scenarios.DefaultWorkload()
 	w.Resource, w.AcquireTimeout, w.CallTimeout, w.WriteTimeout = g.Resource, timeout, timeout, timeout
-	w.Hold, w.Think = fixed(brief), g.spanAmong(300, 1000)
+	w.Hold, w.Think, w.ClientTimeout = fixed(brief), g.spanAmong(300, 1000), fixed(g.ClientTimeout)
 	w.Retry = fixed(max(g.spanAmong(10, 30, 100).Of(g.TTL), length/mostAttempts))
 
 	start, opens := time.Duration(0), g.oneIn(2)

@@ -96,9 +96,9 @@ var Table = []Row{
 	{"gate", "quick", BuiltInSuite},
 	{"gate", "within", NoSuiteFile},
 
-	{"explore", "quick png alternatives", Within},
+	{"explore", "quick png alternatives risk", Within},
 	{"explore", "fail-on budget exhaustive drawn clients params", NotWithin},
-	{"explore", "png alternatives", Limits},
+	{"explore", "png alternatives risk", Limits},
 	{"explore", "budget", Pairs},
 
 	{"test", "faults orders", LongSearch},

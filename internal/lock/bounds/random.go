@@ -24,7 +24,7 @@ func (b Bounds) Confine(j archive.Job, lock impl.Spec, file string) (archive.Job
 	}
 	j.Within.Bounds = draw.Bounds{
 		Topology: d.topology, Nodes: d.nodes, Resource: b.Resource, Work: b.Work, ClockRate: b.ClockRate,
-		AtOnce: b.AtOnce, Pause: b.Pause, LateMessage: b.LateMessage, CutOff: b.CutOff,
+		AtOnce: b.AtOnce, Pause: b.Pause, LateMessage: b.LateMessage, CutOff: b.CutOff, ClientTimeout: b.ClientTimeout,
 		Step: b.ClockStep.By, StepNodes: b.ClockStep.Nodes,
 		CrashNodes: b.Crash.Nodes, CrashData: dataAfterCrash[b.Crash.AOF], CrashDowntime: b.Crash.DownAtLeast,
 		FailoverLag: b.Failover.Lag, FailoverDowntime: b.Failover.DownAtLeast,

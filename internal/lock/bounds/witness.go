@@ -108,10 +108,10 @@ func (s script) waitForMinority(calm *timeline) time.Duration {
 // lastRenewal returns when the holder last renewed its lease before the lock became free, or 0.
 func (t *timeline) lastRenewal() (at time.Duration) {
 	free := slices.IndexFunc(t.openings, func(o opening) bool { return o.isFree })
-	if t.isUntraced || free < 0 { // a request may be a mere ping
+	if free < 0 {
 		return 0
 	}
-	for _, renewal := range t.renewals {
+	for _, renewal := range t.extensions {
 		if renewal.at < t.openings[free].at-sameMoment {
 			at = renewal.at
 		}

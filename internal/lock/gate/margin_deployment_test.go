@@ -133,6 +133,13 @@ func TestASizeThatCannotBeComparedIsUnknown(t *testing.T) {
 	}
 }
 
+func TestALockThatFinishesNoJobDoesNotPass(t *testing.T) {
+	g := deploymentGate(t, basicLock(), "{ttl: 8s, work: 20s, resource: issuing, harm: [lost-update]}")
+	if result := playJobs(t, g, gate.Job.IsMargin); result.ExitCode != judge.ExitUnknown {
+		t.Errorf("the gate exits with %d:\n%s", result.ExitCode, formsOf(t, result)["text"])
+	}
+}
+
 func redlock() impl.Spec {
 	all := own.All()
 	return all[slices.IndexFunc(all, func(s impl.Spec) bool { return s.Name == "redlock" })]

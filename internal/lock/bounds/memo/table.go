@@ -169,6 +169,9 @@ func (m *Memo) Notes() []string {
 		jobs = "Jobs done: one job runs without a fault, while a rival waits."
 	}
 	notes := []string{jobs + " Wait after a crash: the rival's, if the holder's process dies at its grant."}
+	if m.hasRates {
+		notes = append(notes, "Per year: single faults, as often and as large as your risk file has them.")
+	}
 	var fenced []string
 	for _, o := range m.Options {
 		if o.lock != "" && o.Answer != nil && o.Answer.ChecksLockTokens() {

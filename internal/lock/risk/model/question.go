@@ -78,8 +78,9 @@ type Question struct {
 	// Nodes is the number of nodes of a quorum lock. The default is the lock's own, or 5.
 	Nodes int
 
-	work  pauses.Log // see With
-	holds int        // simulated per cause
+	work          pauses.Log    // see With
+	holds         int           // simulated per cause
+	clientTimeout time.Duration // see Within
 }
 
 // Limits on the input. A run must fit into a day, and other values beyond them suggest a wrong unit.

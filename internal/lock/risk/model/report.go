@@ -152,10 +152,13 @@ func (s *Study) changes(q Question) []change {
 			out = append(out, change{what, x})
 		}
 	}
-	if slices.Contains(lock.Abilities, impl.AbilityFence) {
+	switch _, noVariant := s.Lock(q.Lock + "+fence"); {
+	case slices.Contains(lock.Abilities, impl.AbilityFence):
 		add("a resource that checks the fence", q.Lock, scenarios.Guarded)
-	} else {
+	case noVariant == nil:
 		add("a fence that the resource checks", q.Lock+"+fence", scenarios.Guarded)
+	default:
+		add("a fence that the resource issues", q.Lock, scenarios.Issuing)
 	}
 	add("a resource that compares versions", q.Lock, scenarios.Checked)
 	other := "redlock"

@@ -177,7 +177,7 @@ func (t *trial) scenario() *scenarios.Scenario {
 	length := end + usual + q.TTL/2
 	s.Length = fixed(length)
 	s.Workload = scenarios.Workload{
-		Kind: scenarios.Update, Resource: q.Resource,
+		Kind: scenarios.Update, Resource: q.Resource, ClientTimeout: fixed(q.clientTimeout),
 		Hold: fixed(usual), Think: fixed(min(max(gap-usual, q.TTL/50), length)),
 		Retry: nemesis.TTLs(0.025), Stagger: fixed(t.asks),
 		AcquireTimeout: nemesis.TTLs(4), CallTimeout: nemesis.TTLs(1), WriteTimeout: nemesis.TTLs(4),

@@ -13,14 +13,14 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// Within returns the question for the deployment that bounds give its lock. Their TTL, nodes, topology and resource
-// replace the question's, and their work replaces its holds. The frequencies and sizes of the faults stay, and so does
-// a resource that compares versions, which bounds cannot state.
+// Within returns the question for the deployment that bounds give its lock. Their TTL, nodes, topology, client
+// timeout and resource replace the question's, and their work replaces its holds. The frequencies and sizes of the
+// faults stay, and so does a resource that compares versions, which bounds cannot state.
 func (q Question) Within(b bounds.Bounds, lock impl.Spec) Question {
 	d := b.DeploymentOf(lock)
 	q.TTL, q.Topology = d.TTL, d.Topology
 	q.Nodes = cmp.Or(d.Nodes, b.Nodes) // a report compares any other lock with a quorum lock
-	q.Use.Hold, q.work = b.Work, pauses.Log{}
+	q.Use.Hold, q.work, q.clientTimeout = b.Work, pauses.Log{}, b.ClientTimeout
 	switch {
 	case q.Resource == scenarios.Checked:
 	case b.Resource == scenarios.Guarded && !slices.Contains(lock.Abilities, impl.AbilityFence):
