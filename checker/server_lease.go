@@ -57,8 +57,13 @@ func checkLease(f evidence) Result {
 			unknown++
 			continue
 		}
+		l, at, hasLapse := f.firstLapse(a)
+		if hasLapse && l.Cause == facts.LapseDeleted && l.By == a.Client && f.mayHaveOtherToken(a) {
+			unknown++
+			continue
+		}
 		judged++
-		if l, at, ok := f.firstLapse(a); ok {
+		if hasLapse {
 			found = append(found, f.lapseViolation(a, l, at))
 		}
 	}

@@ -173,7 +173,7 @@ func (o *ownershipChecker) releasedBefore(s *facts.Touch) bool {
 // now execute the commands of an earlier hold.
 func (o *ownershipChecker) own(s *facts.Touch) {
 	a := o.holder(s)
-	if a == nil || s.Written < a.Invoked {
+	if a == nil || s.Written < a.Invoked || o.facts.mayHaveOtherToken(a) {
 		return
 	}
 	f := o.facts
@@ -201,6 +201,19 @@ func (o *ownershipChecker) own(s *facts.Touch) {
 		suspects: f.Blame(o.since(s), s.T),
 		Summary: fmt.Sprintf("a command of %s took away its own token on %s at %s, while it still believed in the hold granted at %s and had not released it%s.",
 			s.Client, s.Node, f.At(s.T), f.At(a.Done), o.whyRemoved(a, s))})
+}
+
+// mayHaveOtherToken reports whether the token that the trace gives to a hold may be another thread's. The trace does
+// not show which thread has sent a command, so a hold gets its client's token that most nodes have:
+//
+//	0    c1's thread 0 gets the vote of n1, token c1#1, and thread 1 those of n2 and n3, token c1#2
+//	0.1  thread 0 miscounts, and believes
+//	0.2  thread 1 removes c1#2, which is its right
+func (f evidence) mayHaveOtherToken(a *facts.Acquisition) bool {
+	writesOtherToken := func(s *facts.Touch) bool { return s.Made() && s.Key == a.Key && s.Owner != a.Alias }
+	isOfOtherThread := func(b *facts.Acquisition) bool { return b.Thread != a.Thread && b.InvokeIndex < a.DoneIndex }
+	return f.Quorum() > 1 && slices.ContainsFunc(f.Keys.During(a), writesOtherToken) &&
+		slices.ContainsFunc(f.AcquisitionsOf(a.Client), isOfOtherThread)
 }
 
 // whyRemoved returns the clause that explains why a client removed the token of its hold a, or "".

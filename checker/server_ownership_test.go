@@ -112,3 +112,23 @@ func TestWhatIsNoTokenOfAHold(t *testing.T) {
 			given(3, "c1", 1), final(4))...)},
 	})
 }
+
+// Thread 0 believes with one vote of three. Thread 1 has the other two, and gives them back.
+func TestATokenOfAnotherThreadOfAQuorumLock(t *testing.T) {
+	withToken := func(second string) *history.History {
+		return three(join(
+			invoke(0, "c1", history.Acquire, 1), ofThread(1, []history.Event{invoke(0.05, "c1/7", history.Acquire, 2)}),
+			server(0.1, "n1", "c1", "SET", "c1#1", 10), server(0.2, "n2", "c1", "SET", second, 10),
+			server(0.3, "n3", "c1", "SET", second, 10), ok(0.4, "c1", history.Acquire, 1),
+			gone(0.5, "n2", "c1", "EVAL"), gone(0.6, "n3", "c1", "EVAL"),
+			ofThread(1, []history.Event{fail(0.7, "c1/7", history.Acquire, 2)}), note(2, "c1", history.Worked, 1))...)
+	}
+	try(t, checks.Ownership, []trial{
+		{name: "each has its own token", want: Pass, history: withToken("c1#2")},
+		{name: "both have one", want: Violation, kind: StaleRelease, ops: []int{1, 5, 6}, history: withToken("c1#1")},
+	})
+	try(t, checks.Lease, []trial{
+		{name: "each has its own token", want: Unknown, history: withToken("c1#2")},
+		{name: "both have one", want: Violation, kind: Deleted, ops: []int{5, 7}, history: withToken("c1#1")},
+	})
+}
