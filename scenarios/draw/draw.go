@@ -29,6 +29,8 @@ type Options struct {
 	Seed uint64
 	Lock impl.Spec
 	TTL  time.Duration
+	// IsUsualTTL is true if the lock is used with that TTL. Otherwise a waiter may poll as is fit for a longer one.
+	IsUsualTTL bool
 	// Topology, if set, replaces the scenario's, and is not drawn. Nodes does the same for the number of nodes.
 	Topology cluster.Topology
 	Nodes    int

@@ -71,11 +71,16 @@ var drawnTTLs = []time.Duration{
 	2500 * time.Millisecond, 10 * time.Second,
 }
 
-func (t Test) ttl(r Run) time.Duration {
-	ttl := time.Second // a long run with a long TTL would use up the time limit
-	if r.IsShort {
-		ttl = pick(newSource(r.Seed, "ttl"), drawnTTLs...)
+// TTL returns the TTL that a seed draws for a run, if its test has none of its own.
+func TTL(seed uint64, isShort bool) time.Duration {
+	if isShort {
+		return pick(newSource(seed, "ttl"), drawnTTLs...)
 	}
+	return time.Second // a long run with a long TTL would use up the time limit
+}
+
+func (t Test) ttl(r Run) time.Duration {
+	ttl := TTL(r.Seed, r.IsShort)
 	if !t.DrawsTTL || ttl < 2*t.Lock.MinHold {
 		return t.TTL
 	}

@@ -15,8 +15,7 @@ func (g *generator) setUsualWorkload() {
 	g.run.Clients = 4
 	g.run.Workload = scenarios.DefaultWorkload()
 	w := &g.run.Workload
-	// The TTL may have been drawn too, and a waiter's polling interval need not suit a short one.
-	if longest := slices.Max(drawnTTLs); g.TTL < longest {
+	if longest := slices.Max(drawnTTLs); g.TTL < longest && !g.IsUsualTTL {
 		w.UsualTTL = scenarios.LockTTL{Given: true, TTL: longest}
 	}
 	w.Hold, w.Retry, w.Think = nemesis.TTLs(0.4), nemesis.TTLs(0.1), nemesis.TTLs(0.15)

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/internal/lock/explore"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
+	"github.com/holdfast-io/holdfast/scenarios/draw"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/flawed"
 )
 
@@ -76,6 +78,40 @@ func TestASearchJudgesAPollingIntervalByItsOwnTTL(t *testing.T) {
 		}
 		if len(bugs) > 0 != wantsBug || found.Played < 20 {
 			t.Errorf("with a TTL of %v, %d runs show %q", ttl, found.Played, bugs)
+		}
+	}
+}
+
+func TestARandomRunJudgesAWaitByTheUsersTTL(t *testing.T) {
+	for _, c := range []struct {
+		name              string
+		poll              time.Duration
+		isDrawn, wantsBug bool
+	}{
+		{"a sleep of eight of the user's TTLs", 8 * time.Second, false, true},
+		{"the same in the replay of a drawn TTL", 8 * time.Second, true, false},
+		{"a poll in each of the user's TTLs", time.Second, false, false},
+	} {
+		lock, bugs := flawed.Design{Poll: c.poll}.Spec(flawed.None), 0
+		job := jobIn(lock, "random-faults")
+		job.TTL, job.TimeLimit, job.Short = time.Second, 2*time.Second, true
+		for tried := 0; tried < 12; job.Seed++ {
+			if (draw.TTL(job.Seed, job.Short) == job.TTL) != c.isDrawn {
+				continue
+			}
+			tried++
+			run, _ := confirmingExecutor(lock).Play(t.Context(), job, runs.Output{})
+			for _, cause := range judge.Causes(run) {
+				if cause.Check == checks.Liveness && cause.Severity() == checks.Bug {
+					bugs++
+				}
+			}
+			if run.Error != "" {
+				t.Fatal(run.Error)
+			}
+		}
+		if bugs > 0 != c.wantsBug {
+			t.Errorf("%s: %d runs show a bug", c.name, bugs)
 		}
 	}
 }
