@@ -22,6 +22,8 @@ type AcceptedDefect struct {
 	// Title is the defect's title, which names its cause. Also has the titles that the report has merged into it.
 	Title string `json:"title"`
 	Also  Set    `json:"also,omitempty"`
+	// Steps are the steps of the lock at which it may be. An entry without any accepts it at every step.
+	Steps Set `json:"steps,omitempty"`
 	// Triggers are the kinds of fault that showed it; see [Triggers].
 	Triggers Set `json:"triggers"`
 	// MinFaultTTLs, Calls and Sites limit the accepted [Extent]. One that is missing sets no limit.
@@ -50,6 +52,11 @@ func CheckAcceptedDefect(f Finding) error {
 	for _, trigger := range d.Triggers.Items() {
 		if !slices.Contains(allTriggers, trigger) {
 			return fmt.Errorf("its defect has the trigger %q: use some of %q", trigger, allTriggers)
+		}
+	}
+	for _, step := range d.Steps.Items() {
+		if !slices.Contains(allSteps, step) {
+			return fmt.Errorf("its defect has the step %q: use some of %q", step, allSteps)
 		}
 	}
 	calls := slices.Sorted(maps.Values(lockCalls))
@@ -100,6 +107,7 @@ func defectTitle(cause Cause) string {
 // occurrence returns the entry that accepts what one run shows of a cause, whatever its extent.
 func occurrence(cause Cause, c *Case) Finding {
 	d := AcceptedDefect{Severity: cause.Severity(), Title: defectTitle(cause), Triggers: Set("").With(c.Run.Triggers...)}
+	d.Steps = StepsOf(cause.Found)
 	switch {
 	case c.Scenario == calmScenario:
 		d.Triggers = triggerCalm
@@ -122,7 +130,7 @@ func isSymptom(check, kind string) bool {
 // names reports whether an entry is about the defect of an occurrence.
 func (f Finding) names(o Finding) bool {
 	accepted, found := f.Defect, o.Defect
-	if accepted.Title == "" || f.Lock != o.Lock || accepted.Severity != found.Severity {
+	if accepted.Title == "" || f.Lock != o.Lock || accepted.Severity != found.Severity || f.isApart(o) {
 		return false
 	}
 	// Whether anybody runs into a key that is left until it expires depends on timing alone.
@@ -131,7 +139,9 @@ func (f Finding) names(o Finding) bool {
 	hasTitle := func(title string) bool { return accepted.Title == title || accepted.Also.has(title) }
 	// Stored baselines have a removed hold under the general title of its kind.
 	isGeneral := found.Title == titleRemovedHold && hasTitle(checks.Describe(o.Check, o.Kind).Title)
-	return hasTitle(found.Title) || isEffect || isGeneral
+	// The titles of one wrong command differ only in how much a run shows of it.
+	isSameCommand := f.Check == checks.Ownership && f.Kind == o.Kind && accepted.Steps != "" && found.Steps != ""
+	return hasTitle(found.Title) || isEffect || isGeneral || isSameCommand
 }
 
 // covers reports whether an entry is about the defect of an occurrence, and accepts its triggers.
@@ -153,7 +163,7 @@ func (f Finding) covers(o Finding) bool {
 // It adds no limit that f lacks.
 func (f Finding) Widen(o Finding) (Finding, bool) {
 	d, other := &f.Defect, o.Defect
-	if d.Title == "" || f.Lock != o.Lock || d.Title != other.Title || d.Severity != other.Severity {
+	if d.Title == "" || f.Lock != o.Lock || d.Title != other.Title || d.Severity != other.Severity || f.isApart(o) {
 		return f, false
 	}
 	d.Also, d.Triggers = d.Also.With(other.Also.Items()...), d.Triggers.With(other.Triggers.Items()...)
@@ -170,12 +180,12 @@ func (f Finding) Widen(o Finding) (Finding, bool) {
 
 // entryOf returns the one entry that accepts all occurrences of a defect. A run with several kinds of fault adds
 // them only if no simpler run explains it.
-func entryOf(occurrences []Finding) Finding {
-	entry := occurrences[0]
+func entryOf(defect Defect) Finding {
+	entry := defect.occurrences[0]
 	d := &entry.Defect
-	d.Triggers = ""
+	d.Triggers, d.Steps = "", defect.Steps
 	simplestFirst := func(a, b Finding) int { return len(a.Defect.Triggers.Items()) - len(b.Defect.Triggers.Items()) }
-	for _, o := range slices.SortedStableFunc(slices.Values(occurrences), simplestFirst) {
+	for _, o := range slices.SortedStableFunc(slices.Values(defect.occurrences), simplestFirst) {
 		if o.Defect.Title != d.Title {
 			d.Also = d.Also.With(o.Defect.Title)
 		}
@@ -197,7 +207,7 @@ func (r *Report) newDefects() (entries []Finding) {
 	}
 	for _, d := range mergeDefects(all) {
 		if d.State == New && len(d.occurrences) > 0 {
-			entries = append(entries, r.bounded(entryOf(d.occurrences)))
+			entries = append(entries, r.bounded(entryOf(d)))
 		}
 	}
 	return entries

@@ -13,6 +13,14 @@ import (
 // titleOwnKey is the title of a stale release whose cause the run does not show.
 const titleOwnKey = "a client removes its own token while it still holds the lock"
 
+// The titles that name the step that has sent a command.
+const (
+	titleReleaseDeletes = "release deletes another client's lock"
+	titleAcquireDeletes = "acquire deletes another client's lock"
+	titleExtendDeletes  = "extend deletes the key of a valid lease"
+	titleDelayedDelete  = "a delayed delete removes a later grant to the same client"
+)
+
 // titleRemovedHold is the title of a command that takes another client's token out of a key with several holders.
 const titleRemovedHold = "another client's hold is deleted during a valid lease"
 
@@ -29,9 +37,9 @@ func (v violation) describeForeign(d checks.Description) (title, fix string) {
 	switch {
 	case v.Kind != checker.ForeignDelete:
 	case operation == history.Release:
-		title = "release deletes another client's lock"
+		title = titleReleaseDeletes
 	case operation == history.Acquire && v.Fault+v.Earlier == "": // or it may be the delayed command of an earlier release
-		title = "acquire deletes another client's lock"
+		title = titleAcquireDeletes
 	}
 	overwrites := v.Kind == checker.ForeignOverwrite || v.Kind == checker.Overwritten
 	switch {
@@ -70,12 +78,11 @@ func (v violation) describeStaleRelease(d checks.Description, holder *facts.Acqu
 		if v.InvalidExtendTTL {
 			fix = checks.FixRejectExtension
 		}
-		return "extend deletes the key of a valid lease", fix
+		return titleExtendDeletes, fix
 	case v.reusesToken(holder) && (delayed || !extending):
 		return "", v.freshTokenAdvice(d)
 	case delayed && !extending && command.Owner == "":
-		return "a delayed delete removes a later grant to the same client",
-			checks.FixTokenPerAttempt
+		return titleDelayedDelete, checks.FixTokenPerAttempt
 	}
 	return titleOwnKey, ""
 }

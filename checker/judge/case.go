@@ -132,11 +132,47 @@ type rating struct {
 	extent     Extent
 	// spread is [Defect.Spread].
 	spread string
+	// former is set if the cause was split off from another or has a new title; see [Cause.former].
+	former *rating
+}
+
+// rateCause returns the finding of a cause, without its state.
+func (c *Case) rateCause(cause Cause) rating {
+	of := func(cause Cause) rating {
+		f := Finding{Lock: c.Run.Lock, Scenario: c.Run.Scenario, Check: cause.Check, Kind: cause.Kind}
+		f.Cause, f.Key = cause.Found.Cause, cause.Found.Key
+		return rating{Finding: f, Violation: cause.Found, Severity: cause.Severity(), occurrence: occurrence(cause, c)}
+	}
+	f := of(cause)
+	f.extent = c.extent(cause)
+	if cause.whole == nil && cause.Found.FormerTitle == "" {
+		return f
+	}
+	f.former = new(of(cause.former()))
+	switch {
+	case cause.whole == nil:
+		f.former.extent = f.extent
+	case cause.whole.Kind == cause.Kind: // the extent of the whole cause had only the places of its own kind
+		f.former.extent = Extent{Calls: f.extent.Calls, Sites: f.extent.Sites}
+	}
+	return f
+}
+
+// viewsFor returns the forms of a finding that an entry of a baseline may accept. An entry without steps goes on
+// accepting all that was once part of its finding. Only the sites of that form count against it.
+func (f rating) viewsFor(entry Finding) []rating {
+	if f.former == nil || entry.Defect.Steps != "" {
+		return []rating{f}
+	}
+	f.extent.Sites = ""
+	return []rating{*f.former, f}
 }
 
 // matches reports whether an entry of a baseline stands for the finding, whatever its extent.
 func (f rating) matches(entry Finding) bool {
-	return entry.accepts(f.Finding) || entry.covers(f.occurrence)
+	return slices.ContainsFunc(f.viewsFor(entry), func(view rating) bool {
+		return entry.accepts(view.Finding) || entry.covers(view.occurrence)
+	})
 }
 
 func (r *Report) countsCauses() bool { return r.Mode != ModeGate && r.Mode != ModeRandom }
@@ -168,15 +204,10 @@ func (r *Report) findingsOf(c *Case) []rating {
 		v := violationOf(*c.Run, f)
 		all = append(all, rating{Finding: f, Violation: v, Severity: SeverityOf(f.Check, v)})
 	}
-	if causes := Causes(*c.Run); r.countsCauses() && len(all) > 0 && len(causes) > 0 {
+	if causes := CausesByStep(*c.Run); r.countsCauses() && len(all) > 0 && len(causes) > 0 {
 		all = nil
 		for _, cause := range causes {
-			f := Finding{Lock: c.Run.Lock, Scenario: c.Run.Scenario, Check: cause.Check, Kind: cause.Kind}
-			f.Cause, f.Key = cause.Found.Cause, cause.Found.Key
-			all = append(all, rating{
-				Finding: f, Violation: cause.Found, Severity: cause.Severity(), occurrence: occurrence(cause, c),
-				extent: c.extent(cause),
-			})
+			all = append(all, c.rateCause(cause))
 		}
 	}
 	return all
@@ -211,7 +242,9 @@ func (r *Report) evaluate(c *Case) []rating {
 	in := func(s State) bool { return slices.ContainsFunc(rated, func(f rating) bool { return f.State == s }) }
 	c.Findings = nil
 	for _, f := range rated {
-		c.Findings = append(c.Findings, f.Finding)
+		if f.former == nil || !Has(c.Findings, f.Finding) {
+			c.Findings = append(c.Findings, f.Finding)
+		}
 	}
 	gaps := r.Gaps(c)
 	_, isRefused := r.refusalGap(c)

@@ -28,6 +28,8 @@ type Cause struct {
 
 	// result has all violations of the cause itself.
 	result checker.Result
+	// whole is set if [Cause.byStep] has split this cause off from another.
+	whole *Cause
 }
 
 // part is a check's result, narrowed to the violations of one severity and exemption.
@@ -172,6 +174,14 @@ func Representative(r checker.Result) checker.Found {
 
 // Name returns the check and the kind, such as "ownership: foreign-delete".
 func (c Cause) Name() string { return checks.Name(c.Check, c.Kind) }
+
+// Count returns the number of the cause's own violations.
+func (c Cause) Count() (n int) {
+	for _, v := range c.result.Violations {
+		n += 1 + v.Unlisted
+	}
+	return max(n, 1)
+}
 
 // Severity returns the severity of the cause.
 func (c Cause) Severity() checks.Severity {

@@ -177,6 +177,7 @@ func recallViolation(v, old checker.Found) checker.Found {
 			v.Because = old.Because
 		}
 		v.Severity, v.Exemption, v.Title, v.Fix = old.Severity, old.Exemption, old.Title, old.Fix
+		v.Steps, v.FormerTitle = old.Steps, old.FormerTitle
 	}
 	return v
 }

@@ -58,7 +58,8 @@ func (f Finding) id() Finding { f.Note = ""; return f }
 func CompareFindings(a, b Finding) int {
 	return cmp.Or(cmp.Compare(a.Lock, b.Lock), cmp.Compare(a.Scenario, b.Scenario),
 		cmp.Compare(a.Check, b.Check), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Cause, b.Cause),
-		cmp.Compare(a.Key, b.Key), cmp.Compare(a.Defect.Title, b.Defect.Title))
+		cmp.Compare(a.Key, b.Key), cmp.Compare(a.Defect.Title, b.Defect.Title),
+		cmp.Compare(a.Defect.Steps, b.Defect.Steps))
 }
 
 // Has reports whether list contains f, ignoring notes.

@@ -143,7 +143,7 @@ func Finish(run Run) Run {
 }
 
 // group is the violations of a check that have one classification, and so share their description and confirmation.
-type group struct{ kind, exemption, origin, effectOf string }
+type group struct{ kind, exemption, origin, effectOf, steps string }
 
 func (r *Run) groupOf(v *checker.Found) group {
 	g := group{kind: v.Kind, exemption: v.Exemption, effectOf: v.EffectOf}
@@ -162,6 +162,7 @@ func (r *Run) shorten(all []checker.Found) []checker.Found {
 	groups, sizes := make([]group, len(all)), map[group]int{}
 	for i := range all {
 		groups[i] = r.groupOf(&all[i])
+		groups[i].steps = string(StepsOf(all[i]))
 		sizes[groups[i]]++
 	}
 	share := max(1, checker.MaxReported/len(sizes))

@@ -144,9 +144,7 @@ func (r *Report) Adopt(updated *Baseline) {
 	r.Baseline = updated
 	r.Evaluate()
 	for _, d := range before {
-		stillFails := slices.ContainsFunc(r.Defects, func(o Defect) bool {
-			return o.State == New && o.Lock == d.Lock && o.Title == d.Title
-		})
+		stillFails := slices.ContainsFunc(r.Defects, func(o Defect) bool { return o.State == New && d.IsLike(o) })
 		if d.State == New && !stillFails {
 			r.Accepted = append(r.Accepted, d)
 		}
@@ -211,7 +209,9 @@ func (r *Report) collectFindings(rated [][]rating) {
 					Expected: expectedOf(*c.Run, f.Check), Sentence: Sentence(f.Violation), Runs: r.Findings[n].Runs, Index: c.Index, Repeat: c.Repeat,
 				}
 			}
-			r.Findings[n].Runs++
+		}
+		for _, f := range c.Findings {
+			r.Findings[index[f]].Runs++
 		}
 	}
 	slices.SortFunc(r.Findings, func(a, b SuiteFinding) int {

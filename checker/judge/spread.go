@@ -21,10 +21,12 @@ func (r *Report) extentsOf(entry Finding) (all []Extent) {
 	var named, others []rating
 	for i := range r.Cases {
 		for _, f := range r.findingsOf(&r.Cases[i]) {
-			if entry.names(f.occurrence) {
-				named, all = append(named, f), append(all, f.extent)
-			} else {
-				others = append(others, f)
+			for _, view := range f.viewsFor(entry) {
+				if entry.names(view.occurrence) {
+					named, all = append(named, view), append(all, view.extent)
+				} else if !entry.isApart(view.occurrence) {
+					others = append(others, view)
+				}
 			}
 		}
 	}
@@ -144,15 +146,19 @@ func (r *Report) spread(entry Finding, f rating) string {
 // defect, spread explains the difference.
 func (r *Report) compareWithBaseline(f rating) (isKnown bool, spread string) {
 	for _, entry := range r.accepted() {
-		if entry.accepts(f.Finding) {
-			return true, ""
-		}
-		if entry.names(f.occurrence) {
-			why := r.spread(entry, f)
+		for _, view := range f.viewsFor(entry) {
+			if entry.accepts(view.Finding) {
+				return true, ""
+			}
+			if !entry.names(view.occurrence) {
+				continue
+			}
+			why := r.spread(entry, view)
 			if why == "" {
 				return true, ""
 			}
 			spread = cmp.Or(spread, "The baseline "+why)
+			break // the next view has no sites
 		}
 	}
 	return false, spread

@@ -39,7 +39,7 @@ func All(r judge.Run) []Incident {
 
 // unexpectedOf returns the incidents of the causes that a run's scenario does not expect.
 func unexpectedOf(r judge.Run) []Incident {
-	groups, causes := judge.IncidentsOf(r), judge.Causes(r)
+	groups, causes := judge.IncidentsOf(r), judge.CausesByStep(r)
 	// judge.Causes relates violations by their kinds alone, so in a long run it takes some causes for effects.
 	for _, group := range groups {
 		isListed := slices.ContainsFunc(causes, func(c judge.Cause) bool { return includes(group, c.Found) })
@@ -56,7 +56,7 @@ func unexpectedOf(r judge.Run) []Incident {
 			x.Key, x.Count, isOnly = groups[i].Key, groups[i].Count, own == 1
 			// If two causes have one key, the second takes its own violations from the count of the first.
 			if first := slices.IndexFunc(all, func(o Incident) bool { return o.Key == x.Key }); first >= 0 {
-				x.Count = own
+				x.Count = min(own, c.Count())
 				all[first].Count = max(all[first].Count-x.Count, 1)
 			}
 		}

@@ -77,7 +77,7 @@ func noteIfNotReproducible(ctx context.Context, executor runs.Executor, s *scena
 }
 
 // explain adds calls to the unexpected violations of a run, and a schedule and a source to the first of
-// each kind and severity. b is nil if no suspicion was tested, and o if lines were not looked for.
+// each kind, severity and step. b is nil if no suspicion was tested, and o if lines were not looked for.
 func explain(run judge.Run, h *history.History, b *confirmer, o *origins) {
 	var f *facts.Facts
 	if b != nil {
@@ -85,11 +85,14 @@ func explain(run judge.Run, h *history.History, b *confirmer, o *origins) {
 	}
 	known := cmp.Or(o, &origins{})
 	for _, r := range unexpected(run) {
-		explained := map[[3]string]bool{}
+		for i, v := range r.Violations {
+			r.Violations[i].Calls = known.senders[command(v)].strings()
+		}
+		judge.NoteSenders(r)
+		explained := map[[4]string]bool{}
 		for i := range r.Violations {
 			v := &r.Violations[i]
-			v.Calls = known.senders[command(*v)].strings()
-			key := [3]string{v.Kind, string(v.Severity), v.Exemption}
+			key := [4]string{v.Kind, string(v.Severity), v.Exemption, string(judge.StepsOf(*v))}
 			if explained[key] || len(v.Ops) == 0 {
 				continue
 			}

@@ -58,14 +58,14 @@ type shrinker struct {
 	ctx   context.Context
 	group *Group
 	// defects are those of the original run, all of which a smaller plan must show.
-	defects []string
+	defects []judge.Cause
 }
 
 func (x *searcher) shrink(ctx context.Context, g *Group) {
 	s := shrinker{searcher: x, ctx: ctx, group: g}
-	for _, c := range judge.Causes(g.run) {
+	for _, c := range judge.CausesByStep(g.run) {
 		if c.Severity().AtLeast(g.Severity) {
-			s.defects = append(s.defects, defectKey(c))
+			s.defects = append(s.defects, c)
 		}
 	}
 	g.Shrunk, g.extents = &Shrinking{From: sizeOf(g.best, g.run)}, judge.Extents(g.run)
@@ -152,11 +152,10 @@ func (s shrinker) try(p plan) bool {
 	if before, after := sizeOf(g.best, g.run), sizeOf(p, res.Run); after.Faults == before.Faults && after.Clients == before.Clients && after.Rounds > before.Rounds {
 		return false
 	}
-	got, shown := s.sorter.assess(p, res.Run), judge.Causes(res.Run)
+	got, shown := s.sorter.assess(p, res.Run), judge.CausesByStep(res.Run)
 	i := slices.IndexFunc(got.Symptoms, func(v judge.Symptom) bool { return v.Check == g.Check && v.Kind == g.Kind && v.Severity == g.Severity })
-	if i < 0 || got.Failure != "" || got.Excused || slices.ContainsFunc(s.defects, func(key string) bool {
-		return !slices.ContainsFunc(shown, func(c judge.Cause) bool { return defectKey(c) == key })
-	}) {
+	isLost := func(c judge.Cause) bool { return !slices.ContainsFunc(shown, c.IsLike) }
+	if i < 0 || got.Failure != "" || got.Excused || slices.ContainsFunc(s.defects, isLost) {
 		return false
 	}
 	g.best, g.run = p, res.Run
