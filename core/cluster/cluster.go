@@ -59,6 +59,9 @@ func (t Topology) Replicates() bool { return t == Replicated || t == Sentinel }
 // such a store run in no other topology.
 func (t Topology) Store() bool { return t == Etcd || t == ZooKeeper || t == Postgres }
 
+// ShowsRequests reports whether the topology is a store whose single requests the simulator reads, and can hit.
+func (t Topology) ShowsRequests() bool { return t == Etcd || t == Postgres }
+
 // HasLeader reports whether the topology's nodes elect a leader among themselves; see [Led].
 func (t Topology) HasLeader() bool { return t == Etcd || t == ZooKeeper }
 

@@ -91,14 +91,15 @@ func (e *Event) checkOnePart() error {
 	parts := 0
 	for _, set := range []bool{
 		e.Op != nil, e.Nemesis != nil, e.Server != nil, e.Resource != nil, e.Stall != nil, e.Entry != nil,
+		e.Request != nil,
 	} {
 		if set {
 			parts++
 		}
 	}
 	if parts != 1 {
-		return fmt.Errorf("an event must have exactly one of op, nemesis, server, resource, stall and entry; "+
-			"this one has %d", parts)
+		return fmt.Errorf("an event must have exactly one of op, nemesis, server, resource, stall, entry "+
+			"and request; this one has %d", parts)
 	}
 	return nil
 }

@@ -162,7 +162,7 @@ type Coverage struct {
 	Redirects bool `json:"redirects,omitempty"`
 }
 
-// Event is one line after the header. Exactly one of the six parts is set.
+// Event is one line after the header. Exactly one of the seven parts is set.
 type Event struct {
 	// T is nanoseconds since the start of the run on its monotonic clock
 	// (virtual time in the simulator).
@@ -173,6 +173,7 @@ type Event struct {
 	Resource *Resource `json:"resource,omitempty"`
 	Stall    *Stall    `json:"stall,omitempty"`
 	Entry    *Entry    `json:"entry,omitempty"`
+	Request  *Request  `json:"request,omitempty"`
 }
 
 // Type is the type of a client event, as in Jepsen.

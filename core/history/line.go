@@ -31,6 +31,10 @@ func appendEvent(b []byte, e *Event) []byte {
 		o.open("entry")
 		o.entry(e.Entry)
 	}
+	if e.Request != nil {
+		o.open("request")
+		o.request(e.Request)
+	}
 	return append(o, '}')
 }
 
@@ -127,6 +131,13 @@ func (o *object) entry(v *Entry) {
 	o.textIfAny("key", v.Key)
 	o.textIfAny("client", v.Client)
 	o.textIfAny("session", v.Session)
+	o.close()
+}
+
+func (o *object) request(v *Request) {
+	o.text("client", v.Client)
+	o.text("node", v.Node)
+	o.text("name", v.Name)
 	o.close()
 }
 

@@ -148,6 +148,8 @@ func (f *validator) event(e *Event) {
 		f.stall(e.Stall)
 	case e.Entry != nil:
 		f.entry(e.Entry)
+	case e.Request != nil:
+		f.request(e.Request)
 	}
 }
 

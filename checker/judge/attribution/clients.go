@@ -270,7 +270,8 @@ func (t *Trace) BrokenConnection(a *facts.Acquisition, before int64) *Fault {
 		case !endsIt || !t.liesBetween(x, a.Client, "") || x.is(kill) && x.Start < a.LeaseStart:
 			return false
 		case t.mayBeSession():
-			return x.is(cut, partition, disconnect, kill)
+			closesSession := x.losesMessage() && x.until >= a.Done && a.Claim == nil // a claim is a row
+			return x.is(cut, partition, disconnect, kill) || closesSession
 		}
 		return h.Subscribed
 	})

@@ -88,6 +88,11 @@ func (x *Fault) missesReply() bool {
 	return x.deed == cluster.LoseReply || x.deed == cluster.DelayReply
 }
 
+// losesMessage reports whether a fault closes a connection in place of one request or reply.
+func (x *Fault) losesMessage() bool {
+	return x.is(loseReply) || x.deed == cluster.LoseReply || x.deed == cluster.LoseRequest
+}
+
 // length returns for how long a fault can hold up one request.
 func (x *Fault) length() int64 {
 	switch {
@@ -125,6 +130,9 @@ func (t *Trace) struckBy(x *Fault) int64 {
 	if !ok {
 		return t.End
 	}
+	if at, ok := t.NthRequest(x.Fault, struck.Nth); ok {
+		return t.answeredBy(x, struck.Client, at)
+	}
 	want := strings.TrimSuffix(strings.ToUpper(struck.Name), "SHA")
 	remaining := struck.Nth
 	commands := t.commands[link{struck.Client, struck.Node}]
@@ -141,6 +149,20 @@ func (t *Trace) struckBy(x *Fault) int64 {
 		}
 	}
 	return t.End
+}
+
+// answeredBy returns when a fault can last have hit the reply to a request that arrived at a time. A server may keep
+// the request of a waiter until the lock is free.
+func (t *Trace) answeredBy(x *Fault, client string, arrived int64) int64 {
+	if !x.missesReply() && !x.is(loseReply) {
+		return arrived
+	}
+	for _, a := range t.byClient[client] {
+		if a.Invoked <= arrived && arrived < a.Done {
+			return a.Done - 1
+		}
+	}
+	return arrived
 }
 
 // faultDuring returns the first fault that satisfies match and could be felt in [from, to], or nil.

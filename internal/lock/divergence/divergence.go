@@ -69,6 +69,8 @@ func name(e history.Event) string {
 		return fmt.Sprintf("%s's %s (%s)", e.Op.Client, e.Op.F, e.Op.Type)
 	case e.Resource != nil:
 		return fmt.Sprintf("%s's %s", e.Resource.Client, e.Resource.F)
+	case e.Request != nil:
+		return fmt.Sprintf("%s's %s on %s", e.Request.Client, e.Request.Name, e.Request.Node)
 	case e.Entry != nil:
 		return "a change of " + cmp.Or(e.Entry.Key, "the store")
 	}

@@ -3,7 +3,7 @@
 //
 // Package sim simulates the clients and their links, and the packages database and realnet run the
 // server, one session at a time. This package joins them, and adds the faults of the server.
-// It also reports the committed changes of rows.
+// It also reports the statements of clients, and the committed changes of rows.
 //
 // A [Provider] creates an empty database once. Each run starts a server on a copy of it, and no server runs between two
 // runs.

@@ -52,6 +52,7 @@ type Peer struct {
 	released bool     // that delay has just ended
 	closing  bool     // the client has closed the connection behind that request
 	listens  atomic.Bool
+	store    storeConn
 }
 
 // Client returns the name of the client.
@@ -60,6 +61,8 @@ func (p *Peer) Client() string { return p.conn.client.name }
 // Send sends bytes to the client. strike is that of the request that they answer, or nil.
 func (p *Peer) Send(b []byte, strike *cluster.Strike) {
 	switch {
+	case p.store.protocol != nil:
+		p.sendFromStore(b)
 	case strike == nil:
 		p.conn.reply(b, false, 0)
 	case strike.Deed == cluster.LoseReply:
@@ -81,7 +84,8 @@ func (w *World) ResetServer(server string) {
 // receive passes the complete requests to the handler, unless a strike hits them.
 func (p *Peer) receive(chunk string, by []uintptr) {
 	if p.conn.w.cfg.Topology.Store() { // its protocol is not RESP
-		p.handler.Serve(Request{Raw: chunk})
+		p.store.waiting = append(p.store.waiting, chunk)
+		p.serveStore()
 		return
 	}
 	p.in.add(chunk)

@@ -57,8 +57,8 @@ type Config struct {
 	OnPromoted func(old, promoted string, at time.Time)
 }
 
-// Ensemble describes the servers of a store other than Redis. They have no trace of commands, and their
-// requests are not parsed. A value must be comparable.
+// Ensemble describes the servers of a store other than Redis. They have no trace of commands.
+// A value must be comparable.
 type Ensemble interface {
 	// WithTTL returns the ensemble for leases of that duration, or why it cannot run here. A duration that
 	// the servers do not grant is a play.Refusal.
@@ -142,12 +142,16 @@ func Topologies() []cluster.Topology {
 
 // Abilities returns the abilities of a [World].
 func Abilities(t cluster.Topology) []cluster.Ability {
-	if t.Store() { // only the faults that need no knowledge of its protocol or data
-		return []cluster.Ability{
+	if t.Store() { // no fault changes its data or its replies
+		can := []cluster.Ability{
 			cluster.CanPauseClient, cluster.CanPauseAtStep, cluster.CanCrashClient, cluster.CanShutdown, cluster.CanCancel,
 			cluster.CanJumpClient, cluster.CanCut, cluster.CanDisconnect, cluster.CanDelay,
 			cluster.CanStallNode, cluster.CanKill, cluster.CanRestartKept, cluster.CanJumpClock, cluster.Ability(t),
 		}
+		if t.ShowsRequests() {
+			can = append(can, cluster.CanStrike, cluster.CanLoseReply)
+		}
+		return can
 	}
 	can := append(sim.Abilities(t), cluster.CanExceedMemory)
 	if t.Replicates() {

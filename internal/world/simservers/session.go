@@ -31,6 +31,9 @@ func (b backend) Accept(server string, client *sim.Peer) sim.Handler {
 	if err != nil || !n.listens(n.port) {
 		return nil
 	}
+	if b.w.cfg.Topology == cluster.Etcd {
+		client.Follow(newEtcdProtocol())
+	}
 	return &session{node: n, peer: client, process: n.process}
 }
 
