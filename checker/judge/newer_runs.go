@@ -3,6 +3,8 @@ package judge
 import (
 	"slices"
 	"strings"
+
+	"github.com/holdfast-io/holdfast/core/cluster"
 )
 
 // NewerRuns names runs that were added to the automatic suite after a baseline was written. What they find cannot
@@ -12,10 +14,21 @@ type NewerRuns struct {
 	Lock string `json:"lock,omitempty"`
 	// Scenario is the name of a scenario, or a part of the names of some plans.
 	Scenario string `json:"scenario"`
+	// Topology is empty for all topologies.
+	Topology cluster.Topology `json:"topology,omitempty"`
 }
 
 func (n NewerRuns) include(c *Case) bool {
-	return (n.Lock == "" || n.Lock == c.Lock) && strings.Contains(c.Scenario, n.Scenario)
+	isOnTopology := n.Topology == "" || string(n.Topology) == c.Run.Topology
+	return (n.Lock == "" || n.Lock == c.Lock) && isOnTopology && strings.Contains(c.Scenario, n.Scenario)
+}
+
+// RequestPrefix returns what precedes the name of a request to a store in the name of a plan.
+func RequestPrefix(store cluster.Topology) string {
+	if store == cluster.Etcd {
+		return "RPC "
+	}
+	return "statement "
 }
 
 // newerRunGap returns the gap that replaces the result of such a run, if that might fail the suite.

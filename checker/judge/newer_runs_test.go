@@ -9,7 +9,9 @@ import (
 
 func TestABaselineDisregardsOnlyNewerRuns(t *testing.T) {
 	const broken, plan = "exclusion broken", SearchPrefix + "a new one"
-	all := NewerRuns{Scenario: "new"}
+	all, onEtcd := NewerRuns{Scenario: "new"}, NewerRuns{Scenario: "new", Topology: "etcd"}
+	ranOnEtcd := runOf("new", broken)
+	ranOnEtcd.Topology = "etcd"
 	for name, c := range map[string]struct {
 		newer    NewerRuns
 		mode     Mode
@@ -18,12 +20,14 @@ func TestABaselineDisregardsOnlyNewerRuns(t *testing.T) {
 		want     int
 	}{
 		"a newer scenario":    {all, ModeAuto, runOf("new", broken), true, ExitExpected},
-		"a newer plan":        {NewerRuns{"l", "new"}, ModeAuto, runOf(plan, broken), true, ExitExpected},
+		"a newer plan":        {NewerRuns{"l", "new", ""}, ModeAuto, runOf(plan, broken), true, ExitExpected},
 		"an unknown result":   {all, ModeAuto, runOf("new", WorldCheck+" unknown"), true, ExitExpected},
 		"a pass":              {all, ModeAuto, runOf("new"), false, ExitExpected},
 		"below the threshold": {all, ModeAuto, runOf("new", orphan), false, ExitExpected},
 		"an older scenario":   {all, ModeAuto, runOf("old", broken), false, ExitViolation},
-		"another lock":        {NewerRuns{"other", "new"}, ModeAuto, runOf("new", broken), false, ExitViolation},
+		"another lock":        {NewerRuns{"other", "new", ""}, ModeAuto, runOf("new", broken), false, ExitViolation},
+		"its topology":        {onEtcd, ModeAuto, ranOnEtcd, true, ExitExpected},
+		"another topology":    {onEtcd, ModeAuto, runOf("new", broken), false, ExitViolation},
 		"a named scenario":    {all, ModeScenarios, runOf("new", broken), false, ExitViolation},
 	} {
 		r := evaluated(Report{Mode: c.mode, FailOn: checks.Bug, Baseline: &Baseline{Newer: []NewerRuns{c.newer}}}, c.run)

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/judge"
+	"github.com/holdfast-io/holdfast/core/cluster"
 )
 
 // Schema names the format.
@@ -30,14 +31,24 @@ func Migrate(schema string, entries []judge.Finding) {
 
 // NewerRuns returns the runs that a baseline with the given schema could not know, even if it has no entry. When v1 was
 // written, no run gave a quorum lock several threads, or cut off a release or a waiter on another store than Redis.
+// And no fault hit a single request to such a store.
 func NewerRuns(schema string) []judge.NewerRuns {
 	if schema != Schema {
 		return nil
 	}
-	return []judge.NewerRuns{
+	all := []judge.NewerRuns{
 		{Scenario: "quorum-threads"}, {Scenario: "thread of a quorum lock"},
 		{Scenario: judge.ReleaseCutOffScenario}, {Scenario: "waiter-cut-off"},
 	}
+	for _, store := range []cluster.Topology{cluster.Etcd, cluster.Postgres} {
+		for _, plan := range []string{
+			judge.RequestPrefix(store), judge.DrawnPlan, "a renewal during a release", "a release during a renewal",
+			"a release that is sent twice", "that arrives while another has the lock",
+		} {
+			all = append(all, judge.NewerRuns{Scenario: plan, Topology: store})
+		}
+	}
+	return all
 }
 
 // entry is an entry of v1 without its lock.

@@ -10,7 +10,7 @@ import (
 // priorityFaults are the faults behind nearly all failures of real locks. They are tried before
 // the others, at every kind of step.
 var priorityFaults = []string{
-	cutAfter, cutBefore, wakeupMissed, clientPause, "client crash", "cut off from a minority",
+	cutAfter, cutBefore, wakeupMissed, clientPause, clientCrash, "cut off from a minority",
 	nodeStall, "error replies", deletedKeys, "clock jump forward", "clock jump back",
 	connectionReset, cutOffFromAll, leaderStall, leaderRestart,
 }
@@ -133,7 +133,10 @@ const maxTurns = 1000
 func rank(p plan) int {
 	b := p.faults[0]
 	decisive := b.size == 0 || b.size >= long
+	isLostWrite := p.usual && b.kind == cutAfter && b.at.mayWrite
 	switch {
+	case b.at.isRequest && !isLostWrite: // a short search on a store is mostly for the faults of links and servers
+		return 2
 	case p.staged, decisive && p.usual && slices.Contains(priorityFaults, b.kind):
 		return 0
 	case decisive:

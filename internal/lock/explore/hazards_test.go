@@ -18,7 +18,9 @@ func TestABaselineOfV1IsOlderThanThePlansWithThreadsOnAQuorum(t *testing.T) {
 		x, withThreads := &searcher{Exploration: e, probed: lock, findings: &Findings{Nodes: 5}}, 0
 		for _, p := range x.hazardPlans() {
 			hasThreads := p.scenario.Workload.Wide() > 1
-			names := func(n judge.NewerRuns) bool { return strings.Contains(p.cause(), n.Scenario) }
+			names := func(n judge.NewerRuns) bool {
+				return n.Topology == "" && strings.Contains(p.cause(), n.Scenario)
+			}
 			if isNewer := slices.ContainsFunc(baselinev1.NewerRuns(baselinev1.Schema), names); isNewer != hasThreads {
 				t.Errorf("%s is newer: %t", p.cause(), isNewer)
 			}

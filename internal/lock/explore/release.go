@@ -19,7 +19,7 @@ func endOfFirstRelease(h *history.History, points []point) (last point) {
 		return e.Op != nil && e.Op.Client == client && e.Op.F == history.Release && e.Op.Type != history.Invoke
 	})
 	for _, p := range points {
-		if p.at < end && p.client == client && p.calling && p.fires {
+		if p.at < end && p.client == client && p.isInCall() {
 			last = p
 		}
 	}

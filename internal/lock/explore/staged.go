@@ -34,7 +34,7 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 			out = append(out, overtaken(base, p))
 		}
 	}
-	if slices.ContainsFunc(points, func(p point) bool { return len(p.wakes) > 0 }) {
+	if slices.ContainsFunc(points, func(p point) bool { return len(p.wakes) > 0 || isSubscription(p) }) {
 		for _, p := range firstAcquire(h, points, cluster.ClientName(2)) {
 			out = append(out, releasedMeanwhile(base, p, h.Header.TTL))
 		}
@@ -51,7 +51,8 @@ func staged(base *scenarios.Scenario, h *history.History, points []point) (out [
 	if h.Header.Has(impl.AbilityRenews) {
 		out = append(out, renewalAfterAnother(base, h.Header.Nodes))
 	}
-	if asked := firstAcquire(h, points, cluster.ClientName(1)); h.Header.Nodes > 1 && len(asked) > 0 {
+	hasVotes := h.Header.Nodes > 1 && !h.Header.IsOnOtherStore()
+	if asked := firstAcquire(h, points, cluster.ClientName(1)); hasVotes && len(asked) > 0 {
 		out = append(out, slowVotes(base, asked))
 	}
 	return out
@@ -145,7 +146,7 @@ func firstAcquire(h *history.History, points []point, client string) (out []poin
 		return e.Op != nil && (e.Op.F == history.Release || e.Op.Client == client && e.Op.Type != history.Invoke)
 	})
 	for _, p := range points {
-		if p.at < end && p.client == client && p.calling && p.fires && len(out) < mostStaged {
+		if p.at < end && p.client == client && p.isInCall() && len(out) < mostStaged {
 			out = append(out, p)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
-// This file has the faults for a lock on another store than Redis. No trace shows its commands, so they start at
-// the steps of its calls, and strike whole links and servers.
+// This file has the faults for a lock on another store than Redis. They start at the steps of its calls, and
+// strike whole links and servers. Those at single requests are in requests.go.
 
 // waiting is the point at which a client has had time to join the queue of a lock that another holds.
 const waiting = "waiting"
