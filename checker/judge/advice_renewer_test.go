@@ -48,8 +48,8 @@ func TestARenewerThatMayWaitIsNotSaidToHaveEnded(t *testing.T) {
 		lock.New = func(env impl.Env) (impl.Lock, error) {
 			options := env.Nodes[0].Options()
 			options.PoolSize = 1
-			nodes := []*redis.Client{redis.NewClient(options)}
-			return flawedLock{Env: env, nodes: nodes, isFixed: hasRenewer, acquire: flawedLock.acquireOnOneConnection}, nil
+			nodes, acquire := []*redis.Client{redis.NewClient(options)}, flawedLock.acquireOnOneConnection
+			return flawedLock{Env: env, nodes: nodes, isFixed: hasRenewer, acquire: acquire}, nil
 		}
 		settings := "clients: 1\nlength: 1ttl\nworkload: {hold: 1.5ttl, threads: " + threads + "}\n"
 		run, _ := simulateOn(t, runs.Of(lock), lock.Name, settings, "")

@@ -32,7 +32,8 @@ func TestEachMessageOfAnRPCIsARequest(t *testing.T) {
 		frameOf(frameHeaders, flagEndHeaders, 1, headers("Lease/LeaseKeepAlive")) + frameOf(frameData, 0, 1, message)
 	txn := headers("KV/Txn")
 	sent += frameOf(frameHeaders, flagPriority, 3, "12345"+txn[:4]) +
-		frameOf(frameContinuation, flagEndHeaders, 3, txn[4:]) + frameOf(frameData, flagPadded, 3, "\x02"+message[:6]+"..") +
+		frameOf(frameContinuation, flagEndHeaders, 3, txn[4:]) +
+		frameOf(frameData, flagPadded, 3, "\x02"+message[:6]+"..") +
 		frameOf(frameData, 0, 1, message) + frameOf(frameData, flagEndStream, 3, message[6:]) +
 		frameOf(frameHeaders, flagEndHeaders, 5, headers("KV/Txn")) + frameOf(frameData, flagEndStream, 5, message)
 	for _, size := range []int{1, 10, len(sent)} {
