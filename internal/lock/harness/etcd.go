@@ -8,10 +8,12 @@ import (
 
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
+	"github.com/holdfast-io/holdfast/internal/world/etcdrpc"
 	"github.com/holdfast-io/holdfast/internal/world/leases"
 	"github.com/holdfast-io/holdfast/internal/world/member"
 	"github.com/holdfast-io/holdfast/internal/world/process"
 	"github.com/holdfast-io/holdfast/internal/world/programs"
+	"github.com/holdfast-io/holdfast/internal/world/sim"
 	"github.com/holdfast-io/holdfast/internal/world/simbackend"
 	"github.com/holdfast-io/holdfast/internal/world/simservers"
 )
@@ -44,6 +46,9 @@ func (m etcdMembers) Member(i int, all []simbackend.Addresses) (args []string, f
 	command, err := e.Command()
 	return append([]string{command.Path}, command.Args...), nil, err
 }
+
+// NewProtocol lets faults hit the single RPCs of a connection.
+func (etcdMembers) NewProtocol() sim.Protocol { return etcdrpc.NewProtocol() }
 
 func (etcdMembers) Ready(dial func(context.Context) (net.Conn, error)) error {
 	return member.Ready(cluster.Etcd, dial)

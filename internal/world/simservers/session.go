@@ -23,6 +23,10 @@ func (b backend) Addresses() (names, addrs []string) {
 	return names, addrs
 }
 
+// readable is an ensemble whose requests can be read. It brings the code for that, which a program that runs only
+// Redis need not link.
+type readable interface{ NewProtocol() sim.Protocol }
+
 // Accept does not wake the server: clients may dial at the same instant, in any order.
 func (b backend) Accept(server string, client *sim.Peer) sim.Handler {
 	b.w.mu.Lock()
@@ -31,8 +35,8 @@ func (b backend) Accept(server string, client *sim.Peer) sim.Handler {
 	if err != nil || !n.listens(n.port) {
 		return nil
 	}
-	if b.w.cfg.Topology == cluster.Etcd {
-		client.Follow(newEtcdProtocol())
+	if e, ok := b.w.cfg.Ensemble.(readable); ok {
+		client.Follow(e.NewProtocol())
 	}
 	return &session{node: n, peer: client, process: n.process}
 }

@@ -1,4 +1,4 @@
-package simservers
+package etcdrpc
 
 import (
 	"bytes"
@@ -38,7 +38,7 @@ func TestEachMessageOfAnRPCIsARequest(t *testing.T) {
 		frameOf(frameHeaders, flagEndHeaders, 5, headers("KV/Txn")) + frameOf(frameData, flagEndStream, 5, message)
 	for _, size := range []int{1, 10, len(sent)} {
 		var got []sim.StoreRequest
-		p := newEtcdProtocol()
+		p := NewProtocol()
 		for chunk := range slices.Chunk([]byte(sent), size) {
 			got = append(got, p.Requests(chunk)...)
 		}
@@ -51,13 +51,13 @@ func TestEachMessageOfAnRPCIsARequest(t *testing.T) {
 func TestAMessageOrAnErrorAnswersAnRPC(t *testing.T) {
 	received := frameOf(frameHeaders, flagEndHeaders, 1, "h") + frameOf(frameData, 0, 3, "message") +
 		frameOf(frameHeaders, flagEndHeaders|flagEndStream, 5, "error")
-	if got, want := newEtcdProtocol().Replies([]byte(received)), []uint32{3, 5}; !slices.Equal(got, want) {
+	if got, want := NewProtocol().Replies([]byte(received)), []uint32{3, 5}; !slices.Equal(got, want) {
 		t.Errorf("the streams %v are answered, want %v", got, want)
 	}
 }
 
 func TestARequestToTheGatewayHasTheNameOfItsRPC(t *testing.T) {
-	p := newEtcdProtocol()
+	p := NewProtocol()
 	var got []sim.StoreRequest
 	for _, chunk := range []string{"POST /v3/lease/grant HTTP/1.1\r\n\r\n", "{}", "POST /v3beta/kv/txn HTTP/1.1\r\n"} {
 		got = append(got, p.Requests([]byte(chunk))...)

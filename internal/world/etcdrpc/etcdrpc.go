@@ -1,4 +1,5 @@
-package simservers
+// Package etcdrpc finds the RPCs in what a client sends to etcd, so that the simulator can aim a fault at one.
+package etcdrpc
 
 import (
 	"bytes"
@@ -55,9 +56,9 @@ func (f frame) content() []byte {
 	return b
 }
 
-// etcdProtocol finds the RPCs on a client's connection. Each message of a stream is a request, so that each
+// protocol finds the RPCs on a client's connection. Each message of a stream is a request, so that each
 // keep-alive of a lease is one. It implements [sim.Protocol].
-type etcdProtocol struct {
+type protocol struct {
 	// prefaceSeen counts the bytes that agree with the preface, and isGateway is set if one does not.
 	prefaceSeen int
 	isGateway   bool
@@ -75,8 +76,9 @@ type rpc struct {
 	messages framing.Scanner
 }
 
-func newEtcdProtocol() *etcdProtocol {
-	p := &etcdProtocol{calls: map[uint32]*rpc{}}
+// NewProtocol returns the protocol of a new connection.
+func NewProtocol() sim.Protocol {
+	p := &protocol{calls: map[uint32]*rpc{}}
 	p.headers = hpack.NewDecoder(headerTableSize, func(h hpack.HeaderField) {
 		if h.Name == ":path" {
 			p.calls[p.opening] = &rpc{method: path.Base(h.Value)}
@@ -85,7 +87,7 @@ func newEtcdProtocol() *etcdProtocol {
 	return p
 }
 
-func (p *etcdProtocol) Requests(chunk []byte) (all []sim.StoreRequest) {
+func (p *protocol) Requests(chunk []byte) (all []sim.StoreRequest) {
 	n := min(len(http2Preface)-p.prefaceSeen, len(chunk))
 	p.isGateway = p.isGateway || string(chunk[:n]) != http2Preface[p.prefaceSeen:][:n]
 	if p.isGateway {
@@ -102,7 +104,7 @@ func (p *etcdProtocol) Requests(chunk []byte) (all []sim.StoreRequest) {
 }
 
 // follow returns the requests that a frame of the client completes.
-func (p *etcdProtocol) follow(f frame) (all []sim.StoreRequest) {
+func (p *protocol) follow(f frame) (all []sim.StoreRequest) {
 	switch call := p.calls[f.stream()]; {
 	case f.kind() == frameHeaders, f.kind() == frameContinuation:
 		p.opening = f.stream()
@@ -127,7 +129,7 @@ func (p *etcdProtocol) follow(f frame) (all []sim.StoreRequest) {
 }
 
 // Replies takes a message or an error for a reply. The first headers of a stream may come long before either.
-func (p *etcdProtocol) Replies(chunk []byte) (streams []uint32) {
+func (p *protocol) Replies(chunk []byte) (streams []uint32) {
 	if p.isGateway {
 		return []uint32{0}
 	}
