@@ -90,10 +90,7 @@ func TestFaultsAtRequestsAccuseNoCorrectLock(t *testing.T) {
 			}
 			f := searchOnStore(t, lock, e)
 			t.Logf("%d runs, %d not struck; %d of %d classes", f.Played, f.Unstruck, f.Classes, classify(all))
-			isFalse := func(g Group) bool {
-				isLateNotice := lock.Name == "etcd" && g.Kind == checker.Overrun // one of its listed weaknesses
-				return g.Severity == checks.Bug && !isLateNotice
-			}
+			isFalse := func(g Group) bool { return g.Severity == checks.Bug }
 			if i := slices.IndexFunc(f.Groups, isFalse); i >= 0 {
 				t.Errorf("it is accused of %s after %s", f.Groups[i].Kind, f.Groups[i].Plan)
 			}
