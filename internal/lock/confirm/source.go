@@ -226,7 +226,7 @@ func (s *schedule) sourceOfCall(o *origins, c lockCall) *checker.Source {
 	note := fmt.Sprintf("No command of this %s reached a node.", c.name)
 	noCommand := "the " + c.name + " has no command with a line."
 	if store := s.History.Header.Topology; cluster.Topology(store).Store() {
-		noCommand = "holdfast does not read the requests of " + store + "."
+		noCommand = "a request to " + store + " has no source line."
 		note = "That is the line of the method: " + noCommand
 	}
 	if i := slices.IndexFunc(sent, func(i int) bool { return o.stacks[i] == nil }); i >= 0 {
