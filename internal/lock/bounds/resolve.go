@@ -27,9 +27,10 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 	if err != nil {
 		return sc, nil, err
 	}
-	if sc.silence = silence; b.isMinorityPrompt {
-		sc.silence = time.Millisecond
+	if b.isMinorityPrompt {
+		silence = time.Millisecond
 	}
+	sc.silence = silence
 	probe := s.observe(ctx, sc)
 	if probe.err != nil {
 		return sc, nil, probe.err

@@ -115,22 +115,32 @@ func (s *Search) Tolerances(ctx context.Context, b Bounds, harm Harm) []Toleranc
 
 func (s *Search) measureTolerances(ctx context.Context, b Bounds, harm Harm) (all []Tolerance) {
 	for _, d := range b.Effective() {
-		if d == TTL {
-			continue
+		if d != TTL {
+			all = append(all, s.measureTolerance(ctx, b, harm, d))
 		}
-		t := Tolerance{Limit: s.Limit(ctx, b.isolating(d), harm, d)}
-		t.IsMinorityPrompt, t.Slack = b.isMinorityPrompt, leastSlack.Seconds()
-		if d == ClockRate { // a rate takes effect over one TTL
-			t.Slack /= b.TTL.Seconds()
-		}
-		t.Slack += t.Value / 100
-		if t.Status == LimitNone { // the limit has taken a near miss for a harm too
-			isHarmful, nearMiss := s.Harmful(ctx, b.isolating(d), harm)
-			t.IsNone = isHarmful || nearMiss != nil
-		}
-		all = append(all, t)
 	}
 	return all
+}
+
+func (s *Search) measureTolerance(ctx context.Context, b Bounds, harm Harm, d Dimension) Tolerance {
+	t := Tolerance{Limit: s.Limit(ctx, b.isolating(d), harm, d)}
+	t.IsMinorityPrompt, t.Slack = b.isMinorityPrompt, leastSlack.Seconds()
+	if d == ClockRate { // a rate takes effect over one TTL
+		t.Slack /= b.TTL.Seconds()
+	}
+	t.Slack += t.Value / 100
+	if t.Status == LimitNone { // the limit has taken a near miss for a harm too
+		isHarmful, nearMiss := s.Harmful(ctx, b.isolating(d), harm)
+		t.IsNone = isHarmful || nearMiss != nil
+	}
+	return t
+}
+
+// Remeasure returns a tolerance of another search as this one finds it.
+func (s *Search) Remeasure(ctx context.Context, b Bounds, harm Harm, t Tolerance) Tolerance {
+	_, b = s.lock.deploy(b)
+	b.isMinorityPrompt = t.IsMinorityPrompt
+	return s.measureTolerance(ctx, b, harm, t.Bound)
 }
 
 // WitnessAt returns a run that does a harm if the bound of a tolerance has the given value, or nil.

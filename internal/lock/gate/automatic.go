@@ -111,7 +111,8 @@ func (l *lister) addAutomatic(name string) error {
 		l.jobs = append(l.jobs, search)
 	}
 	if within != nil {
-		within.isDeployment = true
+		// A size can depend on a race that the latencies decide, so it is compared only with one of the same seed.
+		within.isDeployment, e.Seed = true, 1
 		l.addMarginJob(e, within, name)
 	}
 	return nil

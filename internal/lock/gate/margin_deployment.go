@@ -33,7 +33,8 @@ func (g Gate) examineDeployment(
 		}
 		if needsSizes := g.Suite.Size != auto.Quick || g.Baseline != nil; needsSizes && a.Verdict != bounds.Unknown {
 			for _, t := range search.Tolerances(ctx, j.margin.bounds, a.Harm) {
-				whole.Margin.Tolerances = append(whole.Margin.Tolerances, toleranceOf(a.Harm, t))
+				confirmed := g.confirmTolerance(ctx, j, &whole, a.Harm, t)
+				whole.Margin.Tolerances = append(whole.Margin.Tolerances, confirmed)
 			}
 		}
 	}
@@ -56,6 +57,35 @@ func (g Gate) addCause(
 	c.Part, c.Omitted = len(causes)+1, nil
 	c.Margin = &judge.Margin{IsDeployment: true, Tested: whole.Margin.Tested, Harms: []judge.MarginHarm{h}}
 	return append(causes, g.replay(ctx, j, c, h))
+}
+
+// furtherSeeds is the number of seeds with which a tolerance that has shrunk is measured again.
+const furtherSeeds = 2
+
+// confirmTolerance returns a tolerance, unless it has shrunk only with this seed. A renewal that arrives just as its
+// lease ends is such a race, and the lock's own randomness or a harmless change can turn it.
+func (g Gate) confirmTolerance(
+	ctx context.Context, j Job, c *judge.Case, harm bounds.Harm, t bounds.Tolerance,
+) judge.Tolerance {
+	first := toleranceOf(harm, t)
+	if g.Baseline == nil {
+		return first
+	}
+	if _, hasShrunk := first.ShrunkFrom(c, g.Baseline.Findings); !hasShrunk {
+		return first
+	}
+	for range furtherSeeds {
+		j.Seed++
+		search, err := g.searchWithin(j)
+		if err != nil { // the first search had the lock
+			break
+		}
+		again := toleranceOf(harm, search.Remeasure(ctx, j.margin.bounds, harm, t))
+		if _, hasShrunk := again.ShrunkFrom(c, g.Baseline.Findings); !hasShrunk && again.Size != "" {
+			return again
+		}
+	}
+	return first
 }
 
 // showShrinkage returns the case with a run that does harm at a size which the baseline records, if there is one.

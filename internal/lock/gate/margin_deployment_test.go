@@ -80,7 +80,11 @@ func TestABaselineKeepsAnUnsafeLockFromGettingWorse(t *testing.T) {
 	run := func(lock impl.Spec, bounds string, b *archive.Baseline, seed uint64) *judge.Report {
 		g := deploymentGate(t, lock, bounds)
 		g.Baseline, g.Suite.Entries[0].Seed = b, seed
-		return playJobs(t, g, gate.Job.IsMargin)
+		result := playJobs(t, g, gate.Job.IsMargin)
+		if got := result.Cases[0].Seed; got != 1 {
+			t.Errorf("the sizes were measured with the seed %d", got)
+		}
+		return result
 	}
 	first := run(basicLock(), unsafe+"}", nil, 1)
 	if first.ExitCode != judge.ExitViolation {
