@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,7 +56,7 @@ func TestWithin(t *testing.T) {
 		case c.name:
 			t.Setenv("HOLDFAST_TESTDATA", "")
 			t.Setenv("HOLDFAST_QUICK", "1")
-			if c.name == "explored" || c.name == "unsafe" {
+			if slices.Contains([]string{"explored", "unsafe", "longer TTL"}, c.name) {
 				holdfast.ExploreWith(t, c.config)
 			} else {
 				holdfast.TestWith(t, c.config)
