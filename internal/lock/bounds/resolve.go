@@ -19,7 +19,7 @@ var errNeverGranted = errors.New(
 func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timeline, error) {
 	sc := script{work: time.Millisecond}
 	sc.deployment, b = s.lock.deploy(b)
-	sc.bounds = Bounds{TTL: b.TTL}
+	sc.bounds = Bounds{TTL: b.TTL, ClientTimeout: b.ClientTimeout, minority: b.minority}
 	if sc.topology == cluster.RedisCluster {
 		return sc, nil, errors.New("bounds cannot be searched on Redis Cluster")
 	}
@@ -27,19 +27,24 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 	if err != nil {
 		return sc, nil, err
 	}
-	if b.isMinorityPrompt {
-		silence = time.Millisecond
-	}
 	sc.silence = silence
 	probe := s.observe(ctx, sc)
 	if probe.err != nil {
 		return sc, nil, probe.err
 	}
 	sc.bounds, sc.setup, sc.work = b, su, b.Work
-	sc.isFenced = probe.hasFence && b.Resource == scenarios.Guarded
+	sc.isFenced = probe.hasFence && b.Resource == scenarios.Guarded || b.Resource == scenarios.Issuing
 	o := s.observe(ctx, sc)
 	if o.err == nil && o.began == 0 {
 		o.err = errNeverGranted
+	}
+	if o.err == nil && len(o.renewals) == 0 && su == freeLock && b.LateMessage > 0 && b.AtOnce > 1 {
+		waiting := sc
+		waiting.work += b.LateMessage
+		longer := s.observe(ctx, waiting)
+		if o.err = longer.err; o.err == nil {
+			o.timeline = o.withRenewalsOf(longer.timeline)
+		}
 	}
 	return sc, o.timeline, o.err
 }
@@ -47,7 +52,7 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 // longestSilence returns how long a minority may stay silent while the holder keeps its first votes, or 0
 // if there is no such limit. A minority that refuses just in time can do more harm than a silent one.
 func (s *Search) longestSilence(ctx context.Context, sc script) (time.Duration, error) {
-	if sc.voters() <= sc.quorum() {
+	if sc.voters() <= sc.quorum() || sc.bounds.minority != silent {
 		return 0, nil
 	}
 	withSilence := func(d time.Duration) script {
@@ -88,6 +93,7 @@ func (s *Search) resolve(ctx context.Context, b Bounds, p plan) (sc script, ok b
 	if err != nil || len(p.placements) == 0 {
 		return sc, err == nil, err
 	}
+	calm = calm.given(p.placements)
 	sc.calm = calm
 	for _, at := range p.placements {
 		isAfterWork := at.phase > 0 && sc.startOf(at.phase) >= sc.bounds.Work

@@ -32,6 +32,12 @@ func (p *Page) HasLimits() bool {
 	return slices.ContainsFunc(p.Result.Answers, func(a bounds.Answer) bool { return len(a.Limits) > 0 })
 }
 
+// ShowsLimits reports whether the table of limits says more than that no single change helps.
+func (p *Page) ShowsLimits() bool {
+	remedies := p.Result.Remedies
+	return len(remedies) == 0 || len(remedies[0].Changes) == 1
+}
+
 // Limits returns a row for each bound.
 func (p *Page) Limits() []row {
 	var rows []row
@@ -60,21 +66,4 @@ func limitCell(a bounds.Answer, d bounds.Dimension) cell {
 	default:
 		return cell{Text: "no limit found", Note: "tried to " + d.Format(limit.Value), Class: "none"}
 	}
-}
-
-// Others returns a row for each other lock, with the TTL that it needs.
-func (p *Page) Others() []row {
-	var rows []row
-	for _, other := range p.Result.Others {
-		r := row{Name: other.Lock}
-		for _, a := range other.Answers {
-			c := verdictCell(a)
-			if ttl, _ := a.Limit(bounds.TTL); a.Verdict == bounds.Unsafe {
-				c.Note = ttl.TTLAdvice()
-			}
-			r.Cells = append(r.Cells, c)
-		}
-		rows = append(rows, r)
-	}
-	return rows
 }
