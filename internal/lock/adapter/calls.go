@@ -88,7 +88,7 @@ func (l *lock) handleLine(line string) {
 		return
 	}
 	if l.pending[at].Verb.Acquires() && a.Word == protocol.OK { // the next line may report its loss
-		l.lost[a.Lease] = newLoss()
+		l.watchLoss(a.Lease)
 	}
 	l.pending[at].answer <- a
 	l.pending[at].buried = ""

@@ -34,7 +34,7 @@ type lock struct {
 	pending []*pendingCall // in the order in which they were sent
 	// turns has a semaphore for each thread, held from a call to its answer, even if the caller gives up.
 	turns   map[int]chan struct{}
-	lost    map[string]*loss // by the adapter's name of a lease that is held
+	lost    map[string]*loss // by the adapter's name of a lease; see [lock.watchLoss]
 	failure error
 
 	// The last lines of output, and their number since the last call; see [lock.echo].
