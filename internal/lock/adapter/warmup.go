@@ -107,6 +107,9 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 		}
 		if err := l.warmUp(addressesIn(network, len(f.entryPoints(nodes)))); errors.Is(err, impl.ErrUnanswered) {
 			return nil, errHangs
+		} else if err != nil && i > 0 {
+			return nil, fmt.Errorf("during warm-up, after it had closed a lock that was held "+
+				"(close must stop the timers and threads of its leases): %w", err)
 		} else if err != nil {
 			return nil, fmt.Errorf("during warm-up: %w", err)
 		}
