@@ -81,10 +81,13 @@ func (c triedCall) outliveLease() {
 }
 
 // arriveLate makes the call's first request to each node arrive during a rival's hold.
-func (c triedCall) arriveLate() {
-	client := cluster.ClientName(1)
+func (c triedCall) arriveLate() { c.delayIntoRivalsHold("") }
+
+// delayIntoRivalsHold does that for the first request with a command, or with any if it is empty.
+func (c triedCall) delayIntoRivalsHold(command string) {
+	client, by := cluster.ClientName(1), nemesis.TTLs(1.5)
 	for _, node := range c.nodes {
-		c.inject(nemesis.Strike{Client: client, Node: node, Deed: cluster.DelayRequest, By: nemesis.TTLs(1.5)}, 0)
+		c.inject(nemesis.Strike{Client: client, Node: node, Command: command, Deed: cluster.DelayRequest, By: by}, 0)
 	}
 	c.Length = nemesis.TTLs(2)
 	c.addRivals(1.3, 0.8)

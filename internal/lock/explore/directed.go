@@ -26,6 +26,9 @@ func (x *searcher) runDirected(ctx context.Context) {
 	}
 	plans := slices.Concat(x.callPlans(), x.waiterPlans(), x.hazardPlans())
 	x.runAll(ctx, x.runnable(plans))
+	if !x.stopped {
+		x.runAll(ctx, x.runnable(x.lateDelete()))
+	}
 }
 
 // directedPlan returns the calm base run, without extends and readers, as arrange has changed it.

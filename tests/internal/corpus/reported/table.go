@@ -12,7 +12,7 @@ import (
 
 // Entries returns the locks. One seed must be enough to find a bug; sound locks get all.
 func Entries() []known.Entry {
-	all := known.OfKind(known.GoLock, slices.Concat(published, rare))
+	all := known.OfKind(known.GoLock, slices.Concat(published, rare, nearTheEnd))
 	for i := range all {
 		e := &all[i]
 		e.OneSeed = !e.Sound()
