@@ -170,7 +170,7 @@ func (s *sorter) group(p plan, got assessment) Group {
 // repeats reports whether a drawn or directed plan shows a bug that is already known. Its other violations
 // may be effects of that bug.
 func (s *sorter) repeats(p plan, got assessment) bool {
-	if !p.drawn && !p.directed || p.directed && s.showsNewPlace(got.run) {
+	if !p.drawn && !p.directed || p.directed && s.showsNewPlace(got.run) || p.showsBlindDelete(got.run) {
 		return false
 	}
 	return slices.ContainsFunc(judge.Causes(got.run), func(c judge.Cause) bool {
