@@ -42,9 +42,9 @@ func (f *randomFlags) confine(cmd *cobra.Command, sel *selection, jobs []archive
 	return nil
 }
 
-// overridingFlags returns the flags that have overridden the bounds file, apart from the TTL, for a replay.
+// overridingFlags returns the flags that have overridden the bounds file, and that a replay cannot take from its job.
 func overridingFlags(cmd *cobra.Command) (flags string) {
-	for _, name := range []string{"topology", "nodes", "faults"} {
+	for _, name := range []string{"topology", "faults"} {
 		if cmd.Flags().Changed(name) {
 			flags += fmt.Sprintf(" --%s %s", name, cmd.Flag(name).Value)
 		}

@@ -24,7 +24,8 @@ func (r *Report) randomTests() (all []*randomTest) {
 		}
 		n := slices.IndexFunc(all, func(t *randomTest) bool { return t.lock == c.Lock && t.scenario == c.Scenario })
 		if n < 0 {
-			n, all = len(all), append(all, &randomTest{lock: c.Lock, scenario: c.Scenario, hasBounds: c.Within.File != ""})
+			test := &randomTest{lock: c.Lock, scenario: c.Scenario, hasBounds: c.Within.File != ""}
+			n, all = len(all), append(all, test)
 		}
 		all[n].Add(c.AllRuns())
 	}

@@ -63,7 +63,10 @@ func (r *Report) WithinSummary() string {
 		if l.Within.File == "" {
 			return ""
 		}
-		on := fmt.Sprintf("%s (%s)", text.Nodes(l.Within.Nodes), l.Topology)
+		on := text.Nodes(l.Within.Nodes)
+		if cluster.Topology(l.Topology).Replicates() {
+			on += " (" + l.Topology + ")"
+		}
 		deployments, locks[on] = lists.AppendNew(deployments, on), append(locks[on], l.Name)
 	}
 	for i, on := range deployments {

@@ -83,7 +83,8 @@ func (g *bounded) moment() nemesis.Trigger {
 	asks, granted := g.at(history.Acquire, history.Invoke), g.at(history.Acquire, history.OK)
 	moments := []nemesis.Trigger{
 		asks, later(asks, g.below(time.Duration(g.Bounds.Nodes)*time.Millisecond)), granted, granted,
-		later(granted, g.below(g.work)), later(granted, g.below(min(g.work, g.TTL))), g.at(history.Write, history.Invoke),
+		later(granted, g.below(g.work)), later(granted, g.below(min(g.work, g.TTL))),
+		g.at(history.Write, history.Invoke),
 	}
 	if renewal := g.beforeRenewal(g.TTL); renewal < g.work {
 		moments = append(moments, slices.Repeat([]nemesis.Trigger{later(granted, renewal)}, 3)...)
@@ -92,9 +93,8 @@ func (g *bounded) moment() nemesis.Trigger {
 		moments = append(moments, nemesis.Trigger{Op: history.Release, Type: history.Invoke, Client: victim})
 	}
 	for range 2 { // a node gets a vote and a release for each earlier hold, then the vote and the renewals
-		command := nemesis.Trigger{
-			Command: nemesis.AnyCommand, Client: victim, Node: g.servingNode(), Nth: 2*(g.round-1) + pick(g, 1, 1, 2, 2, 3),
-		}
+		command := nemesis.Trigger{Command: nemesis.AnyCommand, Client: victim, Node: g.servingNode()}
+		command.Nth = 2*(g.round-1) + pick(g, 1, 1, 2, 2, 3)
 		if g.canInject(nemesis.Step{When: command, Fault: nemesis.Pause{}}) {
 			moments = append(moments, command)
 		}
@@ -135,7 +135,8 @@ func (g *bounded) pauseVictim(when nemesis.Trigger) (nemesis.Plan, time.Duration
 }
 
 func (g *bounded) clockStep(when nemesis.Trigger) (nemesis.Plan, time.Duration) {
-	return nemesis.Plan{{When: when, Fault: nemesis.Clock{Node: g.nodesUpTo(g.StepNodes), Jump: fixed(g.size(g.Step))}}}, 0
+	step := nemesis.Clock{Node: g.nodesUpTo(g.StepNodes), Jump: fixed(g.size(g.Step))}
+	return nemesis.Plan{{When: when, Fault: step}}, 0
 }
 
 func (g *bounded) powerLoss(when nemesis.Trigger) (nemesis.Plan, time.Duration) {
@@ -146,19 +147,17 @@ func (g *bounded) powerLoss(when nemesis.Trigger) (nemesis.Plan, time.Duration) 
 
 func (g *bounded) cutOff(when nemesis.Trigger) (nemesis.Plan, time.Duration) {
 	size, from, to := g.size(g.CutOff), []string{victim}, []string{nodes}
-	if g.oneIn(3) {
-		return nemesis.Plan{g.holdBack(when, to, size)}, size
+	if g.oneIn(3) { // a request that is held back could be overtaken by later ones, which no cut-off allows
+		return nemesis.Plan{g.holdBack(when, to, nemesis.Replies, size)}, size
 	}
 	return nemesis.Plan{{When: when, Fault: nemesis.Cut{From: from, To: to, Mode: g.cutMode()}, For: fixed(size)}}, size
 }
 
 // holdBack delays the requests or the replies that some links of the victim carry in a short window. They all arrive
 // within size of its start, and too late for the window to catch what follows from them.
-func (g *bounded) holdBack(when nemesis.Trigger, to []string, size time.Duration) nemesis.Step {
+func (g *bounded) holdBack(when nemesis.Trigger, to []string, what nemesis.Direction, size time.Duration) nemesis.Step {
 	window := max(min(g.TTL/100, size/2), time.Microsecond)
-	delay := nemesis.Delay{
-		From: []string{victim}, To: to, Direction: pick(g, nemesis.Requests, nemesis.Replies), By: fixed(size - window),
-	}
+	delay := nemesis.Delay{From: []string{victim}, To: to, Direction: what, By: fixed(size - window)}
 	return nemesis.Step{When: when, Fault: delay, For: fixed(window)}
 }
 
@@ -180,7 +179,7 @@ func (g *bounded) lateMessage(when nemesis.Trigger) (nemesis.Plan, time.Duration
 		to = cluster.Resource
 	}
 	if g.familyOfLateMessage() == family.Slow {
-		return nemesis.Plan{g.holdBack(when, []string{to}, size)}, size
+		return nemesis.Plan{g.holdBack(when, []string{to}, pick(g, nemesis.Requests, nemesis.Replies), size)}, size
 	}
 	strike := nemesis.Strike{Client: victim, Node: to, Nth: nth, Deed: deed, By: fixed(size)}
 	return nemesis.Plan{{When: when, Fault: strike}}, size

@@ -1,6 +1,8 @@
 package bounds
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"time"
 )
@@ -9,6 +11,10 @@ import (
 
 // maxFollowUps limits the further requests of one renewal at which faults strike.
 const maxFollowUps = 2
+
+// closeCall is how much later a renewal may arrive in another run: latencies vary, a script may not be loaded, and a
+// fault may start closer to the renewal than the search aims.
+const closeCall = 2 * sameMoment
 
 // readRenewal adds a command of the hold. One renewal may be several, such as a GET and then a PEXPIRE.
 func (t *timeline) readRenewal(c command) {
@@ -52,6 +58,18 @@ func (t *timeline) withRenewalsOf(longer *timeline) *timeline {
 	waiting.requests = min(longer.requests, maxRequests)
 	short.withLateWrite = &waiting
 	return &short
+}
+
+// tryCloseCall returns a near miss if a hold, whose lease was renewed just in time, does harm when it is not. Unlike
+// a lease that ends just before the hold, one that misses a renewal stays lost.
+func (s *Search) tryCloseCall(ctx context.Context, sc script, harm Harm) (*evidence, error) {
+	shorter := sc // faster clocks shorten the lease, also if no fault could be longer
+	shorter.bounds.ClockRate = (1+sc.bounds.ClockRate)*(1+2*closeCall.Seconds()/sc.bounds.TTL.Seconds()) - 1
+	if _, found, err := s.tryHold(ctx, shorter, harm); !found.isHarm() {
+		return nil, err
+	}
+	why := fmt.Sprintf("a renewal arrives less than %v before the lease ends, and a later one does harm", closeCall)
+	return &evidence{script: sc, nearMiss: why}, nil
 }
 
 // shorterWork returns the amounts of work below the present one that may do more harm, because they end

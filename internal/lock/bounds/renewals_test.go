@@ -2,12 +2,15 @@ package bounds
 
 import (
 	"context"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/holdfast-io/holdfast/core/wait"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/nemesis"
 )
 
 // Each lost update needs both faults, and the right request or the right end of the work. The TTL is 10s.
@@ -21,13 +24,10 @@ func TestFaultsThatMeetAtARenewal(t *testing.T) {
 			"work: 6s, pause: 5s, late-message: 2s"},
 		{"the first request is not in the trace", InProcess(renewingWith("pings", ping, extend)),
 			"work: 6s, pause: 5s, late-message: 2s"},
-		{"the first request only reads", InProcess(renewingWith("looks", look, extend)),
-			"work: 6s, pause: 5s, late-message: 2s"},
 		{"the pause is longer than the gap after a late reply", InProcess(renewingWith("extends", extend)),
 			"work: 12s, pause: 6s, late-message: 2s"},
-		{"the holder first renews while its write is late, and pauses", lockNamed(t, "reference"),
-			"work: 3s, pause: 6.8s, late-message: 8s"},
-		{"or is cut off", lockNamed(t, "reference"), "work: 2s, cut-off: 7s, late-message: 9s"},
+		{"the holder first renews while its write is late", lockNamed(t, "reference"),
+			"work: 2s, cut-off: 7s, late-message: 9s"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b := parse(t, c.bounds+", resource: plain, harm: [lost-update]")
@@ -38,6 +38,36 @@ func TestFaultsThatMeetAtARenewal(t *testing.T) {
 			}
 			replay(t, c.lock, b, a)
 		})
+	}
+}
+
+func TestFaultsAimAtEachRequestOfARenewal(t *testing.T) {
+	search := New(InProcess(renewingWith("looks", look, extend)))
+	sc, calm, err := search.calm(t.Context(), parse(t, "work: 8s, late-message: 1s"), freeLock)
+	if err != nil || len(calm.renewals) != 2 {
+		t.Fatalf("%v, %+v", err, calm)
+	}
+	sc.calm = calm
+	var delayed []string
+	for _, at := range placementsOf(FaultLateMessage, calm, sc.deployment) {
+		if at.point == beforeRenewal || at.point == atRenewal {
+			strike := sc.lateMessage(sizedFault{placement: at}).Fault.(nemesis.Strike)
+			delayed = append(delayed, string(strike.Deed)+" "+strike.Command)
+		}
+	}
+	want := []string{"delay-request ", "delay-reply GET", "delay-request PEXPIRE", "delay-reply PEXPIRE"}
+	if !slices.Equal(delayed, want) {
+		t.Errorf("got %q, want %q", delayed, want)
+	}
+}
+
+// The lease lasts 10s, and the renewal is due after a third of that.
+func TestARenewalThatIsJustInTimeIsNoPass(t *testing.T) {
+	for bounds, want := range map[string]Verdict{"pause: 6.665s": Unknown, "pause: 6.64s": NoHarmFound} {
+		r := New(lockNamed(t, "watchdog")).Verdict(t.Context(), parse(t, "work: 12s, harm: [two-holders], "+bounds))
+		if r.Verdict != want {
+			t.Errorf("%s: want %s, got\n%s", bounds, want, r.Text())
+		}
 	}
 }
 
@@ -52,7 +82,8 @@ func extend(ctx context.Context, l *steppingLock) error {
 	return l.PExpire(ctx, l.env.Name, l.env.TTL).Err()
 }
 
-// steppingLock waits for a third of the TTL before each renewal, and makes one request after another.
+// steppingLock renews a third of the TTL after it has asked for the lock, so a late vote does not delay that, and then
+// a third after each renewal has ended.
 type steppingLock struct {
 	*scriptedLock
 	steps []renewalStep
@@ -69,6 +100,7 @@ func renewingWith(name string, steps ...renewalStep) impl.Spec {
 }
 
 func (l *steppingLock) Acquire(ctx context.Context) (impl.Lease, error) {
+	first := time.Now().Add(l.env.TTL / 3)
 	if _, err := l.scriptedLock.Acquire(ctx); err != nil {
 		return nil, err
 	}
@@ -76,7 +108,7 @@ func (l *steppingLock) Acquire(ctx context.Context) (impl.Lease, error) {
 	l.done = make(chan struct{})
 	go func() {
 		defer close(l.done)
-		for wait.For(ctx, l.env.TTL/3) == nil {
+		for next := time.Until(first); wait.For(ctx, next) == nil; next = l.env.TTL / 3 {
 			for _, step := range l.steps {
 				if step(ctx, l) != nil {
 					break

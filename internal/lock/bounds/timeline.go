@@ -35,6 +35,8 @@ type timeline struct {
 	lastOfHold          time.Duration
 	// extensions are the commands of the hold that have postponed the expiry of a key.
 	extensions []command
+	// hasCloseCall reports whether one of them came less than [closeCall] before that expiry.
+	hasCloseCall bool
 	// withLateWrite is set in a run without faults whose hold has renewals only if its write is late.
 	withLateWrite *timeline
 	// isUntraced reports whether those are only times of requests, of which requests fall into the hold's first TTL.
@@ -293,7 +295,8 @@ func (r *timelineReader) readExpiry(ev *history.Server) {
 	}
 	expiry := time.Duration(ev.Clock) + time.Duration(ev.PTTL)*time.Millisecond
 	if r.isHolding() && expiry > r.latestExpiries[ev.Key]+sameMoment {
-		r.extensions = append(r.extensions, *r.last)
+		left := r.latestExpiries[ev.Key] - time.Duration(ev.Clock)
+		r.extensions, r.hasCloseCall = append(r.extensions, *r.last), r.hasCloseCall || left.Abs() < closeCall
 	}
 	r.latestExpiries[ev.Key] = expiry
 }

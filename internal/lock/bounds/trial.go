@@ -75,6 +75,9 @@ func (s *Search) tryAmountsOfWork(ctx context.Context, sc script, p plan, harm H
 	for i := 0; i < min(len(amounts), maxAmounts); i++ {
 		sc.work = amounts[i]
 		hold, found, err := s.tryHold(ctx, sc, harm)
+		if found == nil && err == nil && nearMiss == nil && hold.hasCloseCall {
+			found, err = s.tryCloseCall(ctx, sc, harm)
+		}
 		if found != nil {
 			found.plan, nearMiss = p, found
 		}
