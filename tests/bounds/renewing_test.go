@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/core/wait"
 	"github.com/holdfast-io/holdfast/impl"
-	"github.com/holdfast-io/holdfast/internal/lock/catalogue"
 )
 
 // renewingRedsync is a quorum lock that renews, which none of the built-in ones does.
@@ -18,7 +17,7 @@ const renewingRedsync = "redsync+renewer"
 // redsyncWithRenewer returns redsync as teams wrap it: a goroutine extends the lease every third of the TTL, and
 // notifies the holder of the first failure.
 func redsyncWithRenewer() (impl.Spec, bool) {
-	base, ok := catalogue.Find("redsync")
+	base, ok := findLock(contextTimeout)
 	return base.Variant(renewingRedsync, func(v *impl.Spec) {
 		v.Abilities = []string{impl.AbilityLost, impl.AbilityRenews}
 		v.New = func(env impl.Env) (impl.Lock, error) {
@@ -55,11 +54,18 @@ type renewingLease struct {
 func (l *renewingLease) renew(ctx context.Context, interval time.Duration) {
 	defer close(l.done)
 	for wait.For(ctx, interval) == nil {
-		if err := l.inner.(impl.Extender).Extend(ctx); err != nil && ctx.Err() == nil {
+		if err := l.extend(ctx, interval/4); err != nil && ctx.Err() == nil {
 			close(l.lost)
 			return
 		}
 	}
+}
+
+// extend has a timeout, or the attempts to connect to one silent node would outlast the lease.
+func (l *renewingLease) extend(ctx context.Context, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return l.inner.(impl.Extender).Extend(ctx)
 }
 
 func (l *renewingLease) Lost() <-chan struct{} { return l.lost }

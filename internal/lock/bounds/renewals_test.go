@@ -24,8 +24,6 @@ func TestFaultsThatMeetAtARenewal(t *testing.T) {
 			"work: 6s, pause: 5s, late-message: 2s"},
 		{"the first request is not in the trace", InProcess(renewingWith("pings", ping, extend)),
 			"work: 6s, pause: 5s, late-message: 2s"},
-		{"the pause is longer than the gap after a late reply", InProcess(renewingWith("extends", extend)),
-			"work: 12s, pause: 6s, late-message: 2s"},
 		{"the holder first renews while its write is late", lockNamed(t, "reference"),
 			"work: 2s, cut-off: 7s, late-message: 9s"},
 	} {
@@ -58,6 +56,22 @@ func TestFaultsAimAtEachRequestOfARenewal(t *testing.T) {
 	want := []string{"delay-request ", "delay-reply GET", "delay-request PEXPIRE", "delay-reply PEXPIRE"}
 	if !slices.Equal(delayed, want) {
 		t.Errorf("got %q, want %q", delayed, want)
+	}
+}
+
+func TestTheWorkEndsWhenTheLeaseIsOldest(t *testing.T) {
+	at := func(time, step float64) command { return command{at: seconds(time), clock: seconds(100 + time + step)} }
+	for name, c := range map[string]struct {
+		extensions []command
+		want       float64
+	}{
+		"after a late reply, and not after the pause before the write": {[]command{at(3, 0), at(8, 0), at(18, 0)}, 8},
+		"after a step of the clock":                                    {[]command{at(4, 0), at(7, 2), at(10, 2)}, 7},
+	} {
+		hold := timeline{hasLease: true, vote: new(at(0, 0)), checked: 12 * time.Second, extensions: c.extensions}
+		if got := hold.endOfLongestGap(); got != seconds(c.want) {
+			t.Errorf("%s: got %v, want %vs", name, got, c.want)
+		}
 	}
 }
 
