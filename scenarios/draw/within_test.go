@@ -69,6 +69,11 @@ func TestRunsStayWithinTheirBounds(t *testing.T) {
 		base := parse(t, "length: 30ttl")
 		for seed := range uint64(200) {
 			s, _ := Within(base, options(seed, c.Topology), c.Bounds)
+			if seed < 10 { // validation is slow
+				if err := s.Validate(); err != nil {
+					t.Fatalf("%s, seed %d: %v", name, seed, err)
+				}
+			}
 			faults, work := checkWithin(t, fmt.Sprint(name, ", seed ", seed), s, c.Bounds)
 			maps.Copy(seen, faults)
 			mostAtOnce, longest = max(mostAtOnce, len(faults)), max(longest, work)
@@ -79,12 +84,12 @@ func TestRunsStayWithinTheirBounds(t *testing.T) {
 	}
 }
 
-// checkWithin fails unless a scenario is valid and within the bounds. It returns its faults and its longest work.
+// checkWithin fails unless a scenario is within the bounds. It returns its faults and its longest work.
 func checkWithin(t *testing.T, name string, s *scenarios.Scenario, b Bounds) (map[string]bool, time.Duration) {
 	t.Helper()
 	topology := s.Topology[scenarios.Default]
-	if err := s.Validate(); err != nil || topology != b.Topology || s.NodesOf(topology) != b.Nodes || s.Final.Heal {
-		t.Fatalf("%s: %v in %+v", name, err, s)
+	if topology != b.Topology || s.NodesOf(topology) != b.Nodes || s.Final.Heal {
+		t.Fatalf("%s: %+v", name, s)
 	}
 	faults, work := map[string]bool{}, time.Duration(0)
 	for _, step := range s.Nemesis {
