@@ -215,7 +215,11 @@ func (o *Option) fill(ctx context.Context, q Question) {
 			o.Problems = append(o.Problems, a.Reason)
 		}
 	}
-	if service, err := o.search.Service(ctx, o.searched); err == nil {
+	jobs := o.searched
+	if o.lock != "" { // every row gets the same jobs, without an assumed fault
+		jobs.Failover = q.Bounds.Failover
+	}
+	if service, err := o.search.Service(ctx, jobs); err == nil {
 		o.Service = &service
 	} else {
 		o.Problems = append(o.Problems, "its jobs could not be measured: "+judge.WhyFailed(err.Error()))
