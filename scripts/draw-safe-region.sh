@@ -16,6 +16,7 @@ YAML
 
 # These bounds are unsafe, for which the exit code is 10.
 status=0
-"$dir/holdfast" explore redlock --within "$dir/bounds.yaml" --out "" --png "$dir/region.png" || status=$?
+"$dir/holdfast" explore redlock --within "$dir/bounds.yaml" --alternatives "" --out "" --png "$dir/region.png" ||
+	status=$?
 [ "$status" -eq 10 ]
 cp "$dir/region.png" "$root/docs/pictures/safe-region.png"
