@@ -97,7 +97,8 @@ func TestTheHistoryShowsWhichStepDeletes(t *testing.T) {
 				got, lines = append(got, strings.Join(cause.Found.Steps, "/")), append(lines, cause.Line())
 			}
 		}
-		if slices.Sort(got); strings.Join(got, " ") != c.want || slices.Contains(lines, "") {
+		slices.Sort(got)
+		if strings.Join(got, " ") != c.want || slices.Contains(lines, "") {
 			t.Errorf("blind in %s, with the faults %q: findings at %q, lines %q", c.blind, c.faults, got, lines)
 		}
 	}

@@ -180,7 +180,8 @@ func TestAMisspelledStepIsRefused(t *testing.T) {
 	if err := CheckAcceptedDefect(f); err != nil {
 		t.Error(err)
 	}
-	if f.Defect.Steps = "renewal"; CheckAcceptedDefect(f) == nil {
+	f.Defect.Steps = "renewal"
+	if CheckAcceptedDefect(f) == nil {
 		t.Error("the step renewal is accepted")
 	}
 }

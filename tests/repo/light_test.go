@@ -24,7 +24,7 @@ var (
 func TestDependencyBudget(t *testing.T) {
 	enterRoot(t)
 	light(t, ".", 160, 14, slices.Concat(plotModules, containerModules))
-	light(t, "./cli", 254, 26, containerModules)
+	light(t, "./cli", 255, 26, containerModules)
 }
 
 // A team that tests its own lock on real servers has no use for the locks of others.

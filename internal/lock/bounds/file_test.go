@@ -103,7 +103,8 @@ func TestErrorsHaveTheirPlace(t *testing.T) {
 func TestScale(t *testing.T) {
 	want := parse(t, `ttl: 20s, nodes: 3, topology: sentinel, resource: plain, work: 10s, clock-rate: 1%,
  at-once: 3, pause: 8s,
- clock-step: {by: 4s, nodes: 2}, late-message: 40ms, cut-off: 6s, client-timeout: 300ms, crash: {nodes: 2, aof: none, down-at-least: 6s},
+ clock-step: {by: 4s, nodes: 2}, late-message: 40ms, cut-off: 6s, client-timeout: 300ms,
+ crash: {nodes: 2, aof: none, down-at-least: 6s},
  failover: {lag: 200ms, down-at-least: 3s}, harm: lost-update`)
 	if got := parse(t, everyKey).Scale(1); !reflect.DeepEqual(got, want) {
 		t.Errorf("\n got %+v\nwant %+v", got, want)

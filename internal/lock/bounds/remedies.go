@@ -30,7 +30,8 @@ type obstacle func(context.Context, Bounds) bool
 // remedySearch is the search for the remedies of one result.
 //
 // A whole search takes hundreds of runs, so the changes are chosen against the obstacles that are known. Only then does
-// a whole search confirm them. If it finds another harmful plan, that is a further obstacle, and the choice is repeated.
+// a whole search confirm them. If it finds another harmful plan, that is a further obstacle, and the choice is
+// repeated.
 type remedySearch struct {
 	*Search
 	result    *Result

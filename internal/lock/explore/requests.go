@@ -25,7 +25,8 @@ func (w *pointScanner) request(h *history.History, i int) {
 		isRequest: true, mayWrite: !w.hasEntries || isFollowedByChange(h.Events, i),
 	}
 	name := judge.RequestPrefix(cluster.Topology(h.Header.Topology)) + r.Name
-	if p.struck = name + " " + background; during != "" {
+	p.struck = name + " " + background
+	if during != "" {
 		p.struck = name + " in " + during
 	}
 	if sent := w.inCall[r.Client]; sent != nil && !(p.mayWrite && w.hasEntries) {

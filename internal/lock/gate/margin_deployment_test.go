@@ -118,7 +118,8 @@ func TestABaselineKeepsAnUnsafeLockFromGettingWorse(t *testing.T) {
 		if slices.Equal(updated.Findings, baseline.Findings) != c.isRecorded {
 			t.Errorf("%s: the updated baseline has %v", c.name, updated.Findings)
 		}
-		if read.Adopt(&judge.Baseline{Findings: updated.Findings}); read.ExitCode != judge.ExitExpected {
+		read.Adopt(&judge.Baseline{Findings: updated.Findings})
+		if read.ExitCode != judge.ExitExpected {
 			t.Errorf("%s: with the updated baseline, the gate exits with %d", c.name, read.ExitCode)
 		}
 	}
@@ -129,10 +130,12 @@ func TestASizeThatCannotBeComparedIsUnknown(t *testing.T) {
 	result := playJobs(t, g, gate.Job.IsMargin)
 	baseline := new(archive.Baseline).Updated(result)
 	result.Cases[0].Margin.Tolerances[0].Size = ""
-	if result.Evaluate(); result.ExitCode != judge.ExitExpected {
+	result.Evaluate()
+	if result.ExitCode != judge.ExitExpected {
 		t.Errorf("without a baseline, the gate exits with %d", result.ExitCode)
 	}
-	if result.Adopt(&judge.Baseline{Findings: baseline.Findings}); result.ExitCode != judge.ExitUnknown {
+	result.Adopt(&judge.Baseline{Findings: baseline.Findings})
+	if result.ExitCode != judge.ExitUnknown {
 		t.Errorf("with a recorded size, the gate exits with %d", result.ExitCode)
 	}
 }

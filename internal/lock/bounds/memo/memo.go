@@ -106,7 +106,7 @@ const (
 	fence   = "fence"
 )
 
-// Compare adds the options to a memo whose result has its remedies. After an interrupt it keeps those that are complete.
+// Compare adds the options to a memo whose result has its remedies. After an interrupt it keeps the complete ones.
 func (m *Memo) Compare(ctx context.Context, q Question) {
 	if ctx.Err() != nil {
 		return

@@ -106,12 +106,14 @@ func WithBoundary(ctx context.Context, s *bounds.Search, result *bounds.Result, 
 				applied = slices.Insert(applied, 0, c)
 			}
 		}
-		if result = s.Verdict(ctx, b); len(axes) < 2 {
+		result = s.Verdict(ctx, b)
+		if len(axes) < 2 {
 			s.AddLimits(ctx, result, candidates(b)...)
 		}
 	}
 	r := Find(ctx, s, result, between, axes...)
-	if r.changes = applied; r.Own.count(Edge) == 0 {
+	r.changes = applied
+	if r.Own.count(Edge) == 0 {
 		return nil
 	}
 	return r
