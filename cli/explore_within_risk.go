@@ -25,7 +25,7 @@ func loadRates(d *dependencies, x exploration, b bounds.Bounds) (*optionRates, e
 	}
 	setting, err := risk.ReadFile(file)
 	if err != nil {
-		return nil, err
+		return nil, usage(try, "--risk: %v", err)
 	}
 	switch {
 	case len(setting.Logs) == 0:

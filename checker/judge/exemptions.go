@@ -126,6 +126,13 @@ var exemptions = []Exemption{{
 	Reason:  "no lease survives a pause longer than itself, unless the lock reports its end in advance",
 	applies: func(v violation) bool { return v.isOverrun() && !v.has(impl.AbilityUntil) && v.pausePast() != nil },
 }, {
+	Name: "pending-write", Severity: checks.Limit,
+	Title:  "a holder that waits for its write cannot notice that its lease has ended",
+	Reason: "the write was sent within the lease, and no loss notification can take it back",
+	applies: func(v violation) bool {
+		return v.isOverrun() && v.has(impl.AbilityLost) && !v.has(impl.AbilityUntil) && v.awaitedWrite()
+	},
+}, {
 	Name: undetermined, Severity: checks.Limit, Waiver: InSearch,
 	Title: "cause unknown: a server's fault may explain it, but no trace shows whether it does",
 	Reason: "the lock is neither accused nor cleared: unless the scenario expects the violation, " +

@@ -123,5 +123,8 @@ func (r *Report) refusedDraw(c *Case) (Gap, bool) {
 	}
 	hasRun := slices.ContainsFunc(r.randomTests(), func(t *randomTest) bool { return t.lock == c.Lock && t.Judged > 0 })
 	reason := NotApplicable("some of the drawn TTLs or numbers of nodes", c.Run.Refusal)
+	if c.Within.File != "" { // the TTL and the nodes are the same in every run, so the faults have kept all clients out
+		reason = "in some runs, no request reached a node: " + FirstLine(c.Run.Refusal)
+	}
 	return Gap{Lock: c.Lock, Scenario: c.Scenario, Reason: reason, State: Tolerated}, hasRun
 }

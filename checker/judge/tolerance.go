@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,9 +47,21 @@ func parseSize(size string) (float64, error) {
 	return d.Seconds(), err
 }
 
-// CheckTolerance returns an error if a baseline's entry has an invalid size.
+// toleranceKind matches the kinds of the entries that record a tolerance.
+var toleranceKind = regexp.MustCompile(`^(two-holders|lost-update) by (work|pause|clock-step|late-message|cut-off|` +
+	`clock-rate|crash-downtime|failover-lag|failover-downtime)( if no node is silent)?$`)
+
+// CheckTolerance returns an error if a baseline's entry for a tolerance is invalid. A misspelled one would be compared
+// with nothing.
 func CheckTolerance(f Finding) error {
-	if f.Check != ToleranceCheck || f.Tolerates == NoSize {
+	switch {
+	case f.Check != ToleranceCheck && f.Tolerates != "":
+		return fmt.Errorf("it tolerates a size, so its check must be %q", ToleranceCheck)
+	case f.Check != ToleranceCheck:
+		return nil
+	case !toleranceKind.MatchString(f.Kind):
+		return fmt.Errorf("its kind %q names no harm and bound, as %q does", f.Kind, "lost-update by pause")
+	case f.Tolerates == NoSize:
 		return nil
 	}
 	if value, err := parseSize(f.Tolerates); err != nil || !(value >= 0) {

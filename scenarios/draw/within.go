@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -97,6 +98,14 @@ func (s source) beforeRenewal(ttl time.Duration) time.Duration {
 
 // longestWork is the most TTLs for which a holder works. Beyond them its renewals only repeat.
 const longestWork = 100
+
+// Omitted returns what the bounds allow and no run with a TTL has.
+func (b Bounds) Omitted(ttl time.Duration) []string {
+	if b.Work <= longestWork*ttl {
+		return nil
+	}
+	return []string{fmt.Sprintf("work of more than %d TTLs", longestWork)}
+}
 
 // drawWork draws the work of the victim's last hold: all of it, any part, or what ends while its lease is oldest.
 func (b Bounds) drawWork(seed uint64, ttl time.Duration) time.Duration {

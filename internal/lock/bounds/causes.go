@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Cause is a smallest set of faults that does harm. It does so even if every other cause is removed.
+// Cause is a smallest set of faults that does harm. It needs none of the other kinds of fault.
 type Cause struct {
 	// Faults is empty if the harm needs none.
 	Faults []Fault `json:"faults"`
@@ -17,7 +17,8 @@ type Cause struct {
 	Harms []Harm        `json:"harms"`
 	// Witness shows the last of the harms.
 	Witness *Witness `json:"witness"`
-	// Limit is where this cause ends: the size of its only fault, or the work if it has none. It may be nil.
+	// Limit is where this cause ends if no other fault adds to it: the size of its only fault, or the work if it has
+	// none. It may be nil.
 	Limit *Limit `json:"limit,omitempty"`
 
 	// plans has a plan for each harm.
@@ -54,7 +55,7 @@ func (c Cause) End() string {
 	if c.Limit == nil {
 		return ""
 	}
-	return fmt.Sprintf("This cause ends if the %s is %s.", c.Limit.Bound.Label(), c.Limit.Phrase())
+	return fmt.Sprintf("On its own, this does no harm if the %s is %s.", c.Limit.Bound.Label(), c.Limit.Phrase())
 }
 
 // AddCauses adds every independent cause of the harms that a result has.

@@ -134,6 +134,10 @@ func (m *remedySearch) choose(ctx context.Context, set []setting, mayUseLimit bo
 	for _, d := range dimensions {
 		b = m.relax(ctx, b, d)
 	}
+	// One change may have needed more beside another as it then was: a downtime follows the TTL.
+	for _, d := range dimensions[:max(len(dimensions)-1, 0)] {
+		b = m.relax(ctx, b, d)
+	}
 	return b, true
 }
 

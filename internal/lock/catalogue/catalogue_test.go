@@ -267,7 +267,8 @@ func TestBaselines(t *testing.T) {
 			t.Errorf("%s: kind %v, quorum %v, unsafe %q", e.Name, e.Kind, e.Quorum, e.Unsafe)
 		}
 	}
-	if want := []string{"etcd", "zookeeper", "postgres", "postgres-advisory"}; !slices.Equal(names, want) {
+	want := []string{"etcd", "zookeeper", "postgres", "postgres-advisory", "postgres+renewal"}
+	if !slices.Equal(names, want) {
 		t.Errorf("%v are kept elsewhere, want %v", names, want)
 	}
 }

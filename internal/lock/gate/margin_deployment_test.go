@@ -1,6 +1,7 @@
 package gate_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/auto"
+	"github.com/holdfast-io/holdfast/internal/lock/bounds"
 	"github.com/holdfast-io/holdfast/internal/lock/gate"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/reports"
@@ -121,6 +123,29 @@ func TestABaselineKeepsAnUnsafeLockFromGettingWorse(t *testing.T) {
 		read.Adopt(&judge.Baseline{Findings: updated.Findings})
 		if read.ExitCode != judge.ExitExpected {
 			t.Errorf("%s: with the updated baseline, the gate exits with %d", c.name, read.ExitCode)
+		}
+	}
+}
+
+func TestAMisspelledToleranceIsRefused(t *testing.T) {
+	valid := judge.Finding{Check: judge.ToleranceCheck, Tolerates: "1s"}
+	every, err := bounds.Parse("bounds.yaml", []byte("{work: 1s, pause: 1s, clock-step: {by: 1s}, late-message: 1s, "+
+		"cut-off: 1s, clock-rate: 1%, crash: {aof: none}, failover: {lag: 1s}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, d := range every.Dimensions() {
+		valid.Kind = fmt.Sprint(bounds.TwoHolders, " by ", d)
+		if err := judge.CheckTolerance(valid); (err == nil) == (d == bounds.TTL) {
+			t.Errorf("%s: %v", valid.Kind, err)
+		}
+	}
+	for _, f := range []judge.Finding{
+		{Check: "tolerence", Kind: "lost-update by pause", Tolerates: "1s"},
+		{Check: judge.ToleranceCheck, Kind: "lost-update by puase", Tolerates: "1s"},
+	} {
+		if judge.CheckTolerance(f) == nil {
+			t.Errorf("%+v is accepted", f)
 		}
 	}
 }

@@ -205,7 +205,7 @@ func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 		if totals.Missing > 0 {
 			c.Reason = s.whyNotRun(ctx, j)
 		}
-		c.Totals, c.Omitted = &totals, j.omitted
+		c.Totals, c.Omitted = &totals, slices.Concat(j.omitted, j.Within.Bounds.Omitted(j.TTL))
 		cases = append(cases, c)
 	}
 	return cases

@@ -114,12 +114,15 @@ func (m *Memo) Compare(ctx context.Context, q Question) {
 	own, others := m.ownOptions(q), alternativeOptions(q)
 	m.hasRates = q.Yearly != nil
 	table := m.newTextTable(slices.Concat(own, others))
-	q.Print(table.header())
 	add := func(o *Option) {
-		if ctx.Err() == nil {
-			m.Options = append(m.Options, o)
-			q.Print(table.row(o))
+		if ctx.Err() != nil {
+			return
 		}
+		if len(m.Options) == 0 {
+			q.Print(table.header())
+		}
+		m.Options = append(m.Options, o)
+		q.Print(table.row(o))
 	}
 	before := q.Own.Runs()
 	for _, o := range own {
@@ -136,7 +139,9 @@ func (m *Memo) Compare(ctx context.Context, q Question) {
 		add(o)
 	}
 	m.Interrupted = m.Interrupted || ctx.Err() != nil
-	q.Print(table.footer())
+	if len(m.Options) > 0 {
+		q.Print(table.footer())
+	}
 }
 
 func (m *Memo) ownOptions(q Question) []*Option {
