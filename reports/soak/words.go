@@ -57,12 +57,12 @@ func (f Faults) String() string {
 
 // WithinSummary names the bounds within which the runs have stayed, and their nodes. It returns "" without bounds.
 func (r *Report) WithinSummary() string {
+	if len(r.Locks) == 0 || r.Locks[0].Within.File == "" { // one file applies to every lock
+		return ""
+	}
 	var deployments []string
 	locks := map[string][]string{}
 	for _, l := range r.Locks {
-		if l.Within.File == "" {
-			return ""
-		}
 		on := text.Nodes(l.Within.Nodes)
 		if cluster.Topology(l.Topology).Replicates() {
 			on += " (" + l.Topology + ")"
