@@ -55,8 +55,8 @@ func (v violation) correctTitle() {
 	}
 }
 
-// clientsRefuseThemselves reports whether the waiters were told that the lock is taken although they had asked no
-// server, and never got it again. That is the bug of a client that is shut out, with no other client left to be served.
+// clientsRefuseThemselves reports whether the waiters' acquires returned "taken" although they had asked no
+// server, and never got the lock again. That is the bug of a client that is shut out, if no other client is served.
 func (v violation) clientsRefuseThemselves() bool {
 	mayHaveOtherCause := func(a *facts.Acquisition) bool {
 		isLaterGrant := func(b *facts.Acquisition) bool { return b.Held() && b.DoneIndex > a.DoneIndex }

@@ -153,7 +153,7 @@ func (c Cause) byStep() []Cause {
 	return append([]Cause{first}, next.byStep()...)
 }
 
-// former returns the cause under which a violation was listed before steps were told apart, with the title that it
+// former returns the cause under which a violation was listed before steps were distinguished, with the title that it
 // had. Baselines without steps know only that.
 func (c Cause) former() Cause {
 	c = *cmp.Or(c.whole, &c)
