@@ -16,25 +16,24 @@ const (
 )
 
 // quotedFromComparison are the sections of the comparison that the manual has.
-var quotedFromComparison = []string{
-	"For your case, choose ...", "Method", "The same bounds", "What breaks", "What fencing tokens prevent",
-	"How long the lock is unavailable",
-}
+var quotedFromComparison = []string{"For your case, choose ...", "The same bounds", "What breaks"}
+
+// linkInStudy matches the target of a link to another section of the same study.
+var linkInStudy = regexp.MustCompile(`\]\(#[\w-]+\)`)
 
 // choosingPage returns that page with a current table of the five locks, and current excerpts of the studies.
 func choosingPage(t *testing.T) string {
-	// The manual has the table of harms, and leaves the simulation and the cost of each assumption to the study.
-	assumptions, _, _ := strings.Cut(excerpt(t, redlockStudy, "What each assumption is worth"), "Each assumption and how")
+	// The findings in the subsections of the rule stay in the study.
+	rule, _, _ := strings.Cut(excerpt(t, redlockStudy, "The rule"), "\n#### ")
 	var comparison strings.Builder
 	for _, title := range quotedFromComparison {
 		comparison.WriteString(excerpt(t, comparisonStudy, title) + "\n")
 	}
 	return manual.WithParts(t, "../../"+choosingPath, map[string]string{
-		"survival":    survivalTable(t),
-		"rule":        excerpt(t, redlockStudy, "The rule"),
-		"claims":      claimsTable(t),
-		"assumptions": assumptions + "[The study](../tests/studies/redlock.md) defines each row, and gives its cost.",
-		"comparison":  comparison.String(),
+		"survival":   survivalTable(t),
+		"rule":       linkInStudy.ReplaceAllString(rule, "](../tests/studies/redlock.md)"),
+		"claims":     claimsTable(t),
+		"comparison": comparison.String(),
 	})
 }
 
@@ -51,7 +50,7 @@ func excerpt(t *testing.T, study, title string) string {
 // claimSection matches the speaker, the claim and the verdict in a section whose lines have been joined.
 var claimSection = regexp.MustCompile(`^[^¶]+¶\*\*([^*]+):\*\* ([^¶]+)¶.*\*\*Who is right:\*\* (.+)$`)
 
-// claimsTable returns the claims of the Redlock debate with their verdicts, and without the runs behind them.
+// claimsTable returns the claims of Kleppmann and antirez with their verdicts, and without the runs behind them.
 func claimsTable(t *testing.T) string {
 	table := "| Claim | Who is right |\n|---|---|\n"
 	for _, section := range strings.Split(manual.Section(t, redlockStudy, "Claim by claim"), "\n### ")[1:] {
@@ -59,8 +58,10 @@ func claimsTable(t *testing.T) string {
 		if m == nil {
 			t.Fatalf("%s has a section without a claim or a verdict:\n%s", redlockStudy, section)
 		}
-		if isStudysOwn := m[1] == "Result"; !isStudysOwn {
-			table += "| **" + m[1] + ":** " + m[2] + " | " + m[3] + " |\n"
+		if m[1] == "Kleppmann" || m[1] == "antirez" {
+			verdict := strings.ReplaceAll(m[3], "as the table shows", "as the study shows")
+			verdict = strings.ReplaceAll(verdict, "the remedies below", "the two remedies")
+			table += "| **" + m[1] + ":** " + m[2] + " | " + verdict + " |\n"
 		}
 	}
 	return table
