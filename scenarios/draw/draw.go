@@ -7,6 +7,20 @@
 // [Long] has one workload and all families of faults at once, for what needs accumulated state or a coincidence.
 // [Runs] divides a time limit into both. A test within a team's bounds has only runs of [Within] instead.
 //
+// A short run lasts 1.5 to 4 TTLs. It draws a TTL of 0.8 to 10 s, unless the TTL is given, the interval between faults
+// is in seconds, or the run has real servers or elections. It has one node or a primary with a replica, or three to
+// five nodes for a quorum lock. In a long run, four clients contend while the first six families strike on schedules of
+// their own. A scenario file keeps what it states:
+//
+//   - With topology, nodes or servers, a run draws its TTL, its workload and its faults.
+//   - With workload or clients, a run draws only its faults.
+//   - With nemesis or windows, every run is a long one, because the file has a timeline. So it is with a coverage
+//     beyond contention and fault-overlaps-op, which every run must then meet.
+//
+// A partition makes two halves, a bridge between them, or a ring in which each party reaches another majority. It may
+// also isolate one party, the primary with its clients, or a minority, or drop only requests or replies. A clock jumps
+// by 0.01 to 2 TTLs, or runs at 0.5 to 2 times real time. A slow link adds 0.005 to 1.1 TTLs.
+//
 // The generator reads only what a lock declares or shows, and never its name, so a mutant gets the runs of its
 // original. The result is an ordinary scenario, which can be saved and shrunk like any other.
 //

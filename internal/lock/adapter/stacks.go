@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// The optional lines with which an adapter supplies source lines; see docs/lock-reference.md.
+// The optional lines with which an adapter supplies source lines; see package protocol.
 // None starts with a number, so each side ignores them if it is older than the other.
 const (
 	offersStacks   = "#stacks push" // from the adapter: it reports after each send

@@ -22,6 +22,35 @@
 //
 // A limit is found by bisection, and a full search at the rounded value confirms it. On a store without a trace, the
 // holder's last request before the grant stands for the vote, and each request during the hold for a renewal.
+//
+// # The search
+//
+// Faults strike at the vote, the grant, the first three requests of the first renewal, and the write. A cut refuses the
+// holder's messages, drops them, or holds them back until its end. A reply that is held back also arrives if its node
+// has failed since, as it does when only the process is killed. In a failover, the sentinels need 2 to 3 s in any case.
+//
+// Limits are searched up to four TTLs, a rate of 100%, or down to a TTL of one second. They are rounded toward the safe
+// side, usually by less than 30 ms. The answer lists every single change that is enough, or else up to three sets.
+// Beside other changes, the work is cut by at most a half. The wait for a silent node is shown once for each harm, with
+// the fewest faults that it needs, at sizes at which those faults alone do no harm.
+//
+// The answer is unknown in these cases:
+//
+//   - A run fails, and no other shows the harm.
+//   - The simulator cannot run the lock or a fault.
+//   - The holder never gets the lock without a fault, for example because it needs all nodes.
+//   - The lock is free for less than 30 ms of a hold, and no rival gets in, as when the work equals the TTL.
+//   - A renewal arrives less than 10 ms before the lease ends, and a later one does harm.
+//   - The search cannot see the renewals, and a fault that is longer by a sixteenth of the TTL does harm.
+//   - A fault does harm if it is longer by the interval at which the servers look for expired leases. That is 0.5 s for
+//     etcd, and a tenth of the TTL for ZooKeeper.
+//
+// # Other stores than Redis
+//
+// etcd and ZooKeeper have three members, and PostgreSQL has one server, whatever nodes and topology say. A crash
+// strikes the leader or any other member. A failover is a crash of one member, because a majority has every grant, and
+// PostgreSQL ignores it. The clock rate is not tried on etcd and ZooKeeper, whose leases follow a monotonic clock. The
+// TTL is whole seconds for etcd, and at most 40 s for ZooKeeper.
 package bounds
 
 import (

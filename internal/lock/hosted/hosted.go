@@ -5,6 +5,10 @@
 // Each lock object of a run has a child process, which the locks of one manager share. In the simulator a proxy stands
 // in for it, and passes on each call of the lock and of its leases, so that the workload and the checks see no
 // difference.
+//
+// A few runs at the start decide whether a lock needs processes. If a later run stalls in the bubble, only that run is
+// repeated in processes. The runs in which a client's clock jumps use processes too, if the lock sends the result of
+// time.Now to its servers.
 package hosted
 
 import (

@@ -2,6 +2,18 @@
 // adapter's standard input and output. docs/lock-reference.md describes them for adapter authors.
 //
 // It only formats and parses: it starts no programs.
+//
+// # Source lines
+//
+// An adapter may report which code sends each Redis command. These lines are optional and have no number:
+//
+//   - "#stacks push", from the adapter before its answer to open, offers to report after each send.
+//   - "#stacks ask", at the same place, offers to report when asked, even during a call.
+//   - "#stacks on", from holdfast, starts the reports. It follows only such an offer, when a finding is replayed in the
+//     simulator.
+//   - "#stack?", from holdfast after "#stacks ask", means that a command was just sent.
+//   - "#stack", from the adapter, has the stack of the latest send, innermost frame first. Each frame is a tab and
+//     "FILE:LINE FUNCTION".
 package protocol
 
 import (

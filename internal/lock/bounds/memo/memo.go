@@ -5,6 +5,10 @@
 //	table.go      the table and the sentences that every format has
 //	text.go       the table for a terminal; markdown.go has the whole memo
 //	picture.go    the picture that compares the options
+//
+// Real servers cost time for each simulated second, so an alternative works for at most 1.5 TTLs, or 6 s if that is
+// more. Longer work would only repeat its renewals. If the bounds have a crash but no failover, a crash on Sentinel can
+// lead to a failover with a lag of 10 ms.
 package memo
 
 import (

@@ -2,6 +2,8 @@
 //
 // Every point comes from a search. Bounds mean "up to", so a point without harm implies the same for all
 // milder ones, and a harmful point for all harsher ones. Nothing else is shaded.
+//
+// The TTL is never an axis, because a longer one can be worse.
 package region
 
 import (
