@@ -8,6 +8,9 @@
 // that the original has sent. If the same replies arrive at the same times, a copy takes over the connections.
 // Otherwise, as after a fault during the startup, the run begins again from the previous checkpoint.
 //
+// A server is copied together with its temporary directory. A startup that rewrites another file unchanged is no
+// obstacle, if the program names that file by an absolute path.
+//
 // A copy remembers what its original has computed, such as the date. So the comparisons also shift the clock, and
 // start workers late. They ignore opaque IDs, and the order of a worker's requests within 20 ms, because those differ
 // between two fresh starts too. They do not ignore them if the copy may remember a wrong time.

@@ -3,6 +3,19 @@
 //
 // An entry is one zip file with the data and a manifest of the inputs. It gets its name when it is complete and never
 // changes, so searches share the cache without locks, and a checksum reveals any damage.
+//
+// The inputs of a migration are these:
+//
+//   - The content of each file that it has opened, examined, executed or written, except for a .log that it has
+//     written. The times of files are not compared, because every checkout has other times.
+//   - The entries of each directory that it has listed.
+//   - Its command, its environment variables, the seed, the stubs, and the options for servers. An entry has only
+//     salted hashes of the command and the environment.
+//   - The versions of holdfast, of the server and of its extensions.
+//
+// The inputs are not known if the test has --real, or if the migration uses "go run", removes LD_PRELOAD, changes a
+// file after reading it, or lets the server read a file. A database is not kept if the migration has failed, or if an
+// input has changed while it ran.
 package dbcache
 
 import (

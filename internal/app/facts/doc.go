@@ -65,4 +65,14 @@
 //
 // A measured or rounded lease may end a little before the real one. If the work outlasts it and no rival has got in,
 // one more run lets the rivals come later.
+//
+// A lease whose deadline is encoded is measured. The search crashes a holder, and looks for the earliest time at which
+// a rival gets in. That finds a lease of up to 12 hours to within 3%.
+//
+// # Limits
+//
+//   - A sorted set counts as a lock only if the workers do not also compete for a lock in a key.
+//   - If a unique index is partial or is on an expression, each row counts as a lock of its own. A broken invariant is
+//     then reported without its cause.
+//   - If a quorum lock has a different key on each server, those keys count as separate locks.
 package facts

@@ -2,6 +2,9 @@
 // their form in holdfast.yaml. The command line, the file, the packages and holdfast.Check all fill
 // in an [Options], and the search reads it.
 //
+// A Procfile has one "NAME: COMMAND" to a line, and may have comments that begin with # or //. A name consists of
+// letters, digits, hyphens and underscores.
+//
 // A new option needs a field here, a flag, a key in the file, an option in each package, and a field of holdfast.App.
 // TestFrontEndsHaveTheSameOptions in package cli fails until all of them exist.
 package options

@@ -2,6 +2,18 @@
 // Everything happens in memory and in virtual time: this package opens no socket and resolves no name.
 //
 // A [Provider] stands for all services of one run. Its connections speak HTTP/1 or SMTP, and stubs have the answers.
+//
+// Idempotency keys follow Stripe's rules. These calls have no effect:
+//
+//   - One whose key was used with the same parameters, in any order, gets the stored answer with the header
+//     "Idempotent-Replayed: true".
+//   - One whose key was used with other parameters gets 400.
+//   - One whose key belongs to a call in progress gets 409. A call takes 0.6 ms and the stub's delay.
+//   - One whose key is in a standard header, and has more than 255 characters, gets 400.
+//
+// A success and a decline (402) are stored with the key, and never expire. After any other error, the key can be used
+// again. Providers differ there. Stripe's API v1 also stores a 500, and may remove a key after 24 hours. Zuora answers
+// 422 to other parameters (https://developer.zuora.com/docs/guides/idempotent-requests).
 package outbound
 
 import (

@@ -1,6 +1,28 @@
 // Package plan describes one run of an application: when its workers start, which faults are
 // injected, and in which order the requests are sent. It also has the syntax of --plan.
 //
+// # Syntax
+//
+// In "0s,6s/1m/w1/pause-after/2/5s", two workers start six seconds apart, and are stopped after a minute. w1 is paused
+// after its second request, for five seconds. These forms also occur:
+//
+//   - "w1/crash/3s/0s": the fault strikes at a time, and not at a request. This also works for pause-before and
+//     sigterm.
+//   - "w1/crash/3/0s/restart": the replica starts again. That is the default in a plan that names its programs, and
+//     "/no-restart" turns it off.
+//   - "order/1x3.2": the first worker makes three requests, and then the second makes one. After that, and for a 0, a
+//     worker goes on until it waits or repeats a request. An n stands for the worker that has waited longest.
+//   - "0s@2": this worker runs the second request command.
+//   - "0s+1s": these two requests go to the same replica.
+//   - "2s=1": this last request returns to the first replica.
+//   - "/cold": the replicas themselves start at the given times, so that they can meet during their startup.
+//   - "/dirs": listing, renaming and removing files count as requests too.
+//   - "/probe/TIME": the run ends with probes.
+//   - "0s,1s/1m/web=2,mail=2/mail.2/crash/3/0s": there are several programs, and mail.2 crashes. At each of the two
+//     start times a replica of each job begins, and a request is sent 6.137 seconds later.
+//
+// With --prepare, the times and the numbers of requests count from the end of the preparation.
+//
 // # Adding a fault
 //
 // A fault has one row in each of three tables, as [Restart] shows. TestEveryKindIsPlanned and TestEveryKindIsInjected

@@ -78,4 +78,11 @@
 // Some differences may be right or wrong, and leave the run undecided. Two workers may overwrite a random value, or an
 // older job may replace the value of a newer one. A fault or a requeued job may leave a counter one higher than in any
 // serial run, and that counter may count attempts.
+//
+// # Sizes
+//
+// Data is not compared beyond 50 rows in one request, 200 rows of one table in a transaction, or 10,000 keys, elements
+// and lines in a run. A value of over 2 KiB, or 1 KiB in a column, is compared only as a whole, unless it is JSON. A
+// run keeps 1 MiB of such JSON documents, and a column keeps 64 KiB. In a program that never ends, a run is not
+// compared if a marker expires in it but in no serial run.
 package serial

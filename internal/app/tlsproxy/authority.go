@@ -1,5 +1,7 @@
 // Package tlsproxy terminates the TLS of the programs under test, so that their requests are decoded and get faults
 // as without it. The programs trust a throwaway certificate authority, whose key never leaves memory.
+//
+// The authority is never installed on the machine, and no client is asked for a certificate.
 package tlsproxy
 
 import (

@@ -5,6 +5,21 @@
 // Every request and reply has two descriptions. Its Text has the data as it was sent, and is for
 // comparisons only. Its Shown is for reports.
 //
+// # What reports hide
+//
+//   - In SQL statements: comments, strings, bound parameters, and numbers of more than five digits. If it is unclear
+//     where a string ends, the rest of the statement is hidden too.
+//   - In SQL replies: all rows but the first, and the quoted values of an error. The first row shows only booleans,
+//     NULL and numbers of up to five digits.
+//   - In Redis: the values of keys and fields that are named like secrets. Binary values and values of over 2 KiB show
+//     only their size.
+//   - In HTTP: everything but the method, the path and the status. In a call to another service, a part of the path is
+//     hidden too if it has 20 or more characters and looks generated.
+//   - In mails: everything but the recipients and the subject.
+//
+// Next to a name such as password, token or pin, even a short number may be a secret. So a statement or a reply that
+// has such a name shows no number at all, and "WHERE pin = 1234 AND id = 7" appears as "WHERE pin = ? AND id = ?".
+//
 // # Adding a protocol
 //
 // First write its decoder and its framer in a new file. Both get bytes in arbitrary pieces. The decoder passes all data

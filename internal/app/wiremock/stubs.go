@@ -2,6 +2,18 @@
 //
 // A mistake in a file is an error. A stub with a feature of WireMock that this package lacks is loaded all the same,
 // because a team's directory has many stubs that a test never reaches; see [Stub.Unsupported].
+//
+// The stubs of a directory are all *.json below its subdirectory mappings, or else below the directory itself, in the
+// order of their paths. A JSON file may have comments. The files of bodyFileName are in the directory __files beside
+// the stubs or beside mappings.
+//
+// The package shares WireMock's peculiarities. For example, formParameters need the content type of a form, and
+// "charset=utf-8" arrives as "charset=UTF-8". It differs in these ways:
+//
+//   - The body of the 404 for a call that no stub matches does not describe the closest stub.
+//   - A jsonBody gets the content type of JSON. Its fields are sorted, like the fields of an object that a template
+//     quotes.
+//   - A method may be in lower case, a host may have a port, and a text may stand for a pattern with equalTo.
 package wiremock
 
 import (

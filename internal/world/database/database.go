@@ -18,6 +18,34 @@
 //   - On both, after "Column cannot be null", SHOW WARNINGS may have or lack a further "Unknown error".
 //   - On MySQL, an UPDATE after that error may get the error too, within the same procedure or under LOCK TABLES.
 //   - On MariaDB, the reply to the DELETE of a whole table of MyISAM has the flag that no index was used.
+//
+// MySQL shows the triggers in information_schema, with names that begin with holdfast_, beside the database
+// holdfast_saved. They keep a run from moving a table to another database.
+//
+// # Changes that are not reported
+//
+// The triggers also see changes through a view, a function or another trigger. They record up to 50 rows for a request,
+// with 32 columns each. Temporary and foreign tables report no rows, and neither do these changes:
+//
+//   - In PostgreSQL, the rest of a transaction after 200 rows of one table, or after CREATE TABLE AS.
+//   - In MySQL, a request that also changes the table's schema. The same holds for a cascade into a table with over
+//     5,000 rows, or from a table that has a trigger of its own for that statement.
+//
+// # PostgreSQL
+//
+// The migration may create one database, as the output of "pg_dump --create" does. Some of its settings cannot be
+// applied, such as search_path, and the report names them. "ALTER DATABASE postgres" sets those. A command of "COPY ...
+// PROGRAM" cannot connect to a server, and gets an error.
+//
+// # MySQL
+//
+// The first database that a client asks for is created, as long as there are no tables. Afterwards, a name that does
+// not exist leads to the database with the most tables. The users that the DEFINER clauses of a dump name are created
+// too. Deleted rows are not purged during a run, as on a server with a long transaction.
+//
+// The server restarts after a run that has changed the schema, a user or a global setting, which costs up to a second.
+// It also restarts after a write to a table that starts with over 20,000 rows, or that starts with rows and has a
+// trigger for INSERT.
 package database
 
 import "os/exec"

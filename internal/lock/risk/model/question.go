@@ -23,6 +23,14 @@
 //     Faults that cannot do harm are not simulated, and oversampled cases are weighted down.
 //  4. With a table of holds, a fault hits each hold in proportion to its length. The same search finds the shortest
 //     hold that does harm by itself. No estimate exceeds the number of grants.
+//
+// The upper bound allows for one more hold like the worst one simulated, and one more pause of three TTLs or twice the
+// longest logged pause. If runs have failed, the headline gives only the bounds, and no TTL is recommended.
+//
+// If one cause produces both faults of a pair, its rate is the smaller of their two rates. If they are independent, it
+// is the product of their rates, divided by the number of holds. Both figures count the holds that the faults strike,
+// and not the harm, which also needs a waiting client. Neither allows for pauses beyond the logs, or for the time that
+// a pause adds to its hold.
 package model
 
 import (

@@ -6,6 +6,21 @@
 // for each format extracts durations and timestamps (timestamp.go), and one timeline per
 // process yields the time covered (timeline.go). Overstating that time would make a lock
 // look safer than it is, so an input that can be read in two ways is refused.
+//
+// A log may be gzipped or UTF-16, and have 4 GiB in lines of up to 1 MiB. Its lines may be wrapped by Docker,
+// Kubernetes or syslog, and mixed with other output. Damaged lines are skipped and counted, and a log in which most are
+// damaged is refused. The time covered runs from the first to the last line of each process, without the gaps that
+// restarts and missing files leave. Only uptimes, collection numbers and startup lines show a restart.
+//
+// These count as pauses:
+//
+//   - In HotSpot: safepoints, GC pauses outside a logged safepoint, and ZGC's allocation and relocation stalls. With
+//     -Xlog:gc alone, ZGC logs stalls but no pauses. In JDK 8, a collection's real= time counts if it is over 20 ms
+//     longer. Shenandoah's pacing delays do not count.
+//   - In OpenJ9: each exclusive-end, plus the time to stop the threads if that is 10 ms or more.
+//   - In Go: the two stop-the-world phases, but no GC assists.
+//   - In Node.js: each collection.
+//   - In jHiccup and HdrHistogram logs: the longest stall of each interval.
 package pauses
 
 import (
