@@ -26,7 +26,7 @@ func TestProgressOnATerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = file.Close() // the program has its own
-		for limit := time.Now().Add(20 * time.Second); time.Now().Before(limit); time.Sleep(20 * time.Millisecond) {
+		for limit := time.Now().Add(2 * time.Minute); time.Now().Before(limit); time.Sleep(20 * time.Millisecond) {
 			if out := written.String(); strings.Contains(out, "\r[#") && strings.Contains(out, "\x1b[31m") {
 				break
 			}

@@ -6,7 +6,8 @@
 //	report.html    the HTML report, written last
 //	shown.yaml     a scenario that reproduces a suspected violation, if any
 //
-// A run that crashes keeps the files written so far, so it can be checked or replayed later.
+// A run that crashes keeps the files written so far, so it can be checked or replayed later. Each command also saves
+// a [Result], which refers to its runs.
 //
 // It may import internal/world, and all that internal/world may import.
 package archive
@@ -155,6 +156,14 @@ func (j Job) Dir(root string) string {
 	}
 	if j.TimeLimit != 0 {
 		leaf += "-" + text.Duration(j.TimeLimit)
+	}
+	if j.Auto {
+		leaf += "-auto"
+	}
+	// The scenarios that holdfast saves have the same few names in every result.
+	dir, err := filepath.Rel(root, filepath.Dir(j.Scenario))
+	if isSaved := root != "" && err == nil && filepath.IsLocal(dir) && dir != "."; isSaved {
+		leaf += fmt.Sprintf("-from-%08x", crc32.ChecksumIEEE([]byte(filepath.ToSlash(dir))))
 	}
 	leaf += fmt.Sprintf("-%d", j.Seed)
 	return filepath.Join(root, name, infile.BaseName(j.Lock), leaf)

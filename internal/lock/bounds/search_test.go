@@ -118,7 +118,7 @@ func TestSave(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := r.Answer(LostUpdate).Witness
-	text, err := os.ReadFile(filepath.Join(dir, "within", "redlock", "lost-update.yaml"))
+	text, err := os.ReadFile(filepath.Join(dir, "lost-update.yaml"))
 	if err != nil || !w.Portable || !strings.HasSuffix(w.Replay, w.File+" --lock redlock --seed 1 --ttl 10s") {
 		t.Fatalf("%v, %+v", err, w)
 	}

@@ -3,9 +3,11 @@ package gate
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/archive/saved"
 	"github.com/holdfast-io/holdfast/internal/lock/auto"
@@ -29,9 +31,12 @@ type plannedCase struct {
 }
 
 func (g Gate) exploration(j Job) explore.Exploration {
-	r := g.Runner
+	r, out := g.Runner, ""
+	if r.Root != "" {
+		out = filepath.Join(r.Root, "explore", infile.BaseName(j.Lock))
+	}
 	return explore.Exploration{
-		Executor: r.Executor, Child: r.Child, Workers: r.Pool, Until: r.Until, Out: r.Root, Done: g.Searched,
+		Executor: r.Executor, Child: r.Child, Workers: r.Pool, Until: r.Until, Out: out, Done: g.Searched,
 		Lock: j.Lock, Seed: j.Seed, TTL: j.TTL, Topology: cluster.Topology(j.Topology), Server: j.Server, Nodes: j.Nodes,
 		Auto: true, Traits: j.Traits, Shrink: auto.FailOn(cmp.Or(g.LockFailOn[j.Lock], g.FailOn)),
 	}

@@ -166,3 +166,17 @@ func (p *Page) Summary() view.Summary {
 		Subject: p.Result.Lock + " within bounds, " + text.Count(p.Result.Runs, "run") + " in the simulator",
 	}
 }
+
+// Outline returns the verdict and the harms of the page, with links that begin with the page's URL.
+func (p *Page) Outline(url string) reports.Outline {
+	s := p.Summary()
+	o := reports.Outline{Word: s.Label, Verdict: checker.Verdict(s.Class), Headline: s.Title}
+	for i, w := range p.Witnesses {
+		h := reports.Heading{Label: "HARM", Title: w.Title(), Page: fmt.Sprintf("%s#witness-%d", url, i)}
+		if w.Cause != nil {
+			h.Label, h.Title = "CAUSE", w.Cause.Heading()
+		}
+		o.Findings = append(o.Findings, h)
+	}
+	return o
+}
