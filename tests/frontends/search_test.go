@@ -34,18 +34,19 @@ func TestSearchAnswersAgree(t *testing.T) {
 // A baseline that either front end has written accepts the same bug in the other.
 func TestGoTestAndTheGateShareABaseline(t *testing.T) {
 	dir := t.TempDir()
-	env := []string{lockVariable + "=release-without-owner-check", baselineVariable + "=" + filepath.Join(dir, "known.json")}
 	const test, program = "-test.run=^TestSearchAnswersAgree$", programVariable + "=" + ownProgram
 	for _, step := range []struct {
-		env, want string
-		args      []string
+		baseline, env, want string
+		args                []string
 	}{
-		{"HOLDFAST_ACCEPT=1", "ACCEPTED BUG", []string{test, "-test.short"}},
-		{program, "1 bug (1 known)", []string{"gate", "--quick", "--out="}},
-		{program, "1 finding added, 0 removed", []string{"gate", "--update-baseline", "--out="}},
-		{"HOLDFAST_ACCEPT=0", "1 bug (1 known)", []string{test, "-test.short"}},
+		{"test.json", "HOLDFAST_ACCEPT=1", "ACCEPTED BUG", []string{test, "-test.short"}},
+		{"test.json", program, "1 bug (1 known)", []string{"gate", "--quick", "--out="}},
+		{"gate.json", program, "ACCEPTED BUG", []string{"gate", "--update-baseline", "--out="}},
+		{"gate.json", "HOLDFAST_ACCEPT=0", "1 bug (1 known)", []string{test, "-test.short"}},
 	} {
-		r := selfexec.Run(t, dir, append(env, step.env), step.args...)
+		baseline := baselineVariable + "=" + filepath.Join(dir, step.baseline)
+		env := []string{lockVariable + "=release-without-owner-check", baseline, step.env}
+		r := selfexec.Run(t, dir, env, step.args...)
 		if r.Code != 0 || !strings.Contains(r.Output(), step.want) {
 			t.Fatalf("%q: exit code %d, want 0 and %q:\n%s", step.args, r.Code, step.want, r.Output())
 		}
