@@ -110,14 +110,11 @@ func (f evidence) firstLapse(a *facts.Acquisition) (l facts.Lapse, at int64, ok 
 }
 
 func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) Found {
-	where := "the node"
-	if f.Quorum() > 1 {
-		where = fmt.Sprintf("a quorum of %d nodes", f.Quorum())
-	}
+	where, remainder := f.placeOfLapse(l)
 	promise := fmt.Sprintf("although its lease (granted at %s) was guaranteed until %s and %s believed in it",
 		f.At(a.Done), f.At(max(a.LeaseEnd, lastGuarantee(a))), a.Client)
 	carried := "did not carry"
-	if a.Unasked {
+	if a.Unasked || f.Quorum() > 1 {
 		carried = "carried"
 	}
 	cause := l.Cause
@@ -126,11 +123,11 @@ func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) 
 	}
 	how := map[string]string{
 		facts.LapseNever:       "%[2]s " + carried + " %[1]s's token at %[3]s, when it was told that it holds the lock, %[4]s.",
-		facts.LapseLost:        "%[2]s lost %[1]s's token at %[3]s, %[4]s.",
+		facts.LapseLost:        "%[2]s lost %[1]s's token at %[3]s%[6]s, %[4]s.",
 		facts.LapseDeposed:     "%[1]s was granted the lock at %[3]s by %[5]s, which had been replaced as the primary. The new primary lacks the key, %[4]s.",
-		facts.LapseDeleted:     "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that deleted it, %[4]s.",
-		facts.LapseOverwritten: "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that wrote over it, %[4]s.",
-		facts.LapseExpired:     "%[1]s's token expired on %[2]s at %[3]s, %[4]s.",
+		facts.LapseDeleted:     "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that deleted it%[6]s, %[4]s.",
+		facts.LapseOverwritten: "%[2]s lost %[1]s's token at %[3]s to a command of %[5]s that wrote over it%[6]s, %[4]s.",
+		facts.LapseExpired:     "%[1]s's token expired on %[2]s at %[3]s%[6]s, %[4]s.",
 	}[cause]
 	switch {
 	case l.Cause == facts.LapseNever && a.Unasked:
@@ -155,5 +152,22 @@ func (f evidence) lapseViolation(a *facts.Acquisition, l facts.Lapse, at int64) 
 	}
 	return Found{Kind: leaseKinds[l.Cause], Ops: ops, Roles: Roles{RoleHolder: a.DoneIndex, RoleLoss: l.Index},
 		suspects: f.Blame(from, at), late: misread,
-		Summary: fmt.Sprintf(how, a.Client, where, f.At(at), promise, l.By)}
+		Summary: fmt.Sprintf(how, a.Client, where, f.At(at), promise, l.By, remainder)}
+}
+
+// placeOfLapse names where a token was missing. A quorum ends with the loss on one node, whatever the others keep,
+// so only that node is named, and remainder is a clause about the rest.
+func (f evidence) placeOfLapse(l facts.Lapse) (where, remainder string) {
+	if f.Quorum() <= 1 {
+		return "the node", ""
+	}
+	tooFew := fmt.Sprintf("fewer than a quorum of %d nodes", f.Quorum())
+	if l.Cause == facts.LapseNever {
+		return tooFew, ""
+	}
+	where = "a node"
+	if s := f.History.Events[l.Index].Server; s != nil {
+		where = s.Node
+	}
+	return where, ", which left it on " + tooFew
 }
