@@ -328,10 +328,32 @@ const Logic = (() => {
     return events[Math.min(Math.max(at + by, 0), events.length - 1)];
   }
 
-  // place reads the address: "#op-12" and "#violation-2".
-  function place(hash) {
-    const found = /^#(op|violation)-(\d{1,9})$/.exec(hash || "");
-    return found ? { what: found[1], number: Number(found[2]) } : null;
+  // place reads an address such as "#cause-2/violation-3/op-12", any part of which may be missing. A cause has
+  // its number or one of the keys. The result has indices, or -1, and the parts that name nothing in this run.
+  function place(hash, { keys, violations, ops }) {
+    const at = { cause: -1, violation: -1, op: -1, unknown: [] };
+    for (const part of (hash || "").slice(1).split("/")) {
+      const [, what, name] = /^(cause|violation|op)-(.*)$/.exec(part) || [];
+      if (!what) continue;
+      const number = /^\d{1,9}$/.test(name) ? Number(name) : -1;
+      const index = what === "op" ? number : number - 1;
+      const count = { cause: keys.length, violation: violations, op: ops }[what];
+      if (index >= 0 && index < count) at[what] = index;
+      else if (what === "cause") at.cause = keys.indexOf(unescaped(name));
+      // A page with one cause does not list it, and shows it whatever its key is.
+      if (at[what] < 0 && (what !== "cause" || count > 0)) at.unknown.push(part);
+    }
+    return at;
+  }
+
+  function unescaped(name) {
+    try { return decodeURIComponent(name); } catch { return name; }
+  }
+
+  // address is the inverse of place. The first cause needs no part, because a page opens with it.
+  function address({ cause, violation, op }) {
+    const parts = [cause > 0 && `cause-${cause + 1}`, violation >= 0 && `violation-${violation + 1}`, op >= 0 && `op-${op}`];
+    return "#" + (parts.filter(Boolean).join("/") || "diagram");
   }
 
   // search lists the events whose sentence has all the words, from one on.
@@ -372,5 +394,5 @@ const Logic = (() => {
     return { row, count: rows.length };
   }
 
-  return { grave, OP, NEMESIS, SERVER, RESOURCE, decode, mark, fields, sentence, time, signed, ticks, clamp, zoom, pan, around, nearest, step, place, search, clip, packed, firstReaching, firstEvent, str };
+  return { grave, OP, NEMESIS, SERVER, RESOURCE, decode, mark, fields, sentence, time, signed, ticks, clamp, zoom, pan, around, nearest, step, place, address, search, clip, packed, firstReaching, firstEvent, str };
 })();

@@ -35,17 +35,25 @@
     shownCause = k;
     causeRows.forEach((row, i) => { row.ariaCurrent = i === k ? "true" : null; });
   }
-  // addressedCause is the index of the cause that the address names by its number or by its key, or -1.
-  function addressedCause() {
-    const isNamed = (name) => location.hash === "#cause-" + encodeURIComponent(name);
-    return causeRows.findIndex((row, k) => isNamed(k + 1) || isNamed(row.dataset.key));
-  }
-  window.addEventListener("hashchange", () => showScreen(addressedCause()));
-  showScreen(addressedCause());
 
   const source = $("data");
-  if (!source) return;
-  const m = Logic.decode(JSON.parse(source.textContent));
+  const m = source && Logic.decode(JSON.parse(source.textContent));
+  const places = { keys: causeRows.map((row) => row.dataset.key), violations: document.querySelectorAll("ol.violations li").length, ops: m ? m.n : 0 };
+  const notice = $("misaddressed");
+  document.querySelector("main").prepend(notice);
+  // followCause shows the first screen of the address, and returns all that the address names.
+  function followCause() {
+    const at = Logic.place(location.hash, places);
+    showScreen(Math.max(at.cause, 0));
+    notice.hidden = at.unknown.length === 0;
+    notice.textContent = notice.hidden ? "" : `This run has no ${at.unknown.join(" and no ").slice(0, 200)}. The link may be for another run: choose from the lists on this page.`;
+    return at;
+  }
+  if (!m) {
+    window.addEventListener("hashchange", followCause);
+    followCause();
+    return;
+  }
   source.textContent = "";
   m.data.events = null; // kept as m.rows
   const box = $("lanes"), canvas = $("canvas"), strip = $("overview"), tip = $("tip"), detail = $("detail");
@@ -90,13 +98,13 @@
   // choose makes an event the chosen one: its fields, its address, its place.
   function choose(i, opts = {}) {
     state.op = i;
-    if (i < 0) { detail.replaceChildren(hint()); redraw(); return; }
+    if (i < 0) { detail.replaceChildren(hint()); redraw(); if (opts.address !== false) remember(); return; }
     if (m.lane[i] >= 0) state.lane = m.lane[i];
     const t = m.T[i];
     if (t < state.view.from || t > state.view.to) show(Logic.clamp({ from: t - span() / 2, to: t + span() / 2 }, m.end));
     if (opts.near) { const w = Math.min(span(), Math.max(m.ttl / 2, 1e6)); show(Logic.clamp({ from: t - w / 2, to: t + w / 2 }, m.end)); }
     describe(i);
-    if (opts.address !== false) history.replaceState(null, "", "#op-" + i);
+    if (opts.address !== false) remember();
     redraw();
   }
   function hint() {
@@ -132,19 +140,28 @@
     $("violations").open = true;
     const ts = v.ops.filter((i) => i >= 0 && i < m.n).map((i) => m.T[i]);
     if (ts.length) show(Logic.around(Math.min(...ts), Math.max(...ts), m.ttl, m.end));
-    document.querySelectorAll("ol.violations li").forEach((li) => li.classList.toggle("chosen", li.id === "violation-" + (k + 1)));
-    if (v.ops.length) choose(v.ops[0], { address: false });
-    if (opts.address !== false) history.replaceState(null, "", "#violation-" + (k + 1));
+    markViolation();
+    choose(v.ops.length ? v.ops[0] : -1, { address: false });
+    if (opts.address !== false) remember();
     $("said").textContent = "Violation " + (k + 1) + " of " + m.data.violations.length + ": " + v.text;
+  }
+
+  function markViolation() {
+    document.querySelectorAll("ol.violations li").forEach((li, k) => li.classList.toggle("chosen", k === state.violation));
+  }
+  // deselect leaves no violation and no event chosen, and links the given ops.
+  function deselect(linked) {
+    state.violation = -1;
+    state.linked = linked;
+    markViolation();
+    $("said").textContent = "";
+    choose(-1, { address: false });
   }
 
   // showIncident moves the timeline to the incident of a cause, and links its ops.
   function showIncident(k) {
-    const incident = (m.data.incidents || [])[k];
-    if (!incident) return;
-    state.violation = -1;
-    state.linked = incident.ops;
-    choose(-1);
+    const incident = (m.data.incidents || [])[k] || { ops: [], focus: m.data.focus };
+    deselect(incident.ops);
     showFocus(incident.focus);
   }
   function showFocus([from, to] = [0, m.end]) { show(Logic.clamp({ from, to }, m.end)); }
@@ -275,7 +292,7 @@
       "-": () => show(Logic.zoom(state.view, 2, focusTime(), m.end)), 0: () => show({ from: 0, to: m.end }),
       Home: () => show(Logic.pan(state.view, -m.end, m.end)), End: () => show(Logic.pan(state.view, m.end, m.end)),
       n: () => nextViolation(1), p: () => nextViolation(-1),
-      Escape: () => { state.violation = -1; state.linked = []; choose(-1); history.replaceState(null, "", "#diagram"); },
+      Escape: () => { deselect([]); remember(); },
     };
     if (!acts[e.key]) return;
     e.preventDefault();
@@ -301,17 +318,30 @@
   button("previous", () => nextViolation(-1));
   $("messages").addEventListener("change", (e) => { state.messages = e.target.checked; redraw(); });
 
-  // The address. A link to an op shows it close by.
+  // The address has the chosen cause, violation and event. A violation's first event goes without saying.
+  function remember() {
+    const isImplied = state.violation >= 0 && state.op === m.data.violations[state.violation].ops[0];
+    history.replaceState(null, "", Logic.address({ cause: shownCause, violation: state.violation, op: isImplied ? -1 : state.op }));
+    notice.hidden = true;
+  }
+  // follow shows what the address names, whatever was shown before. An op is shown close by.
   function follow() {
-    showIncident(addressedCause());
-    const at = Logic.place(location.hash);
-    if (!at) return;
-    if (at.what === "op" && at.number < m.n) { choose(at.number, { near: true, address: false }); $("diagram").scrollIntoView(); }
-    if (at.what === "violation" && at.number >= 1) accuse(at.number - 1, { address: false });
+    const at = followCause();
+    showIncident(shownCause);
+    accuse(at.violation, { address: false });
+    if (at.op >= 0) choose(at.op, { near: true, address: false });
+    const isAnchor = $(location.hash.slice(1)) !== null; // the browser scrolls there
+    if (!notice.hidden) notice.scrollIntoView();
+    else if ((at.op >= 0 || at.violation >= 0) && !isAnchor) $("diagram").scrollIntoView();
   }
   window.addEventListener("hashchange", follow);
   // A click on the cause that the address names already must return to its incident too.
   document.querySelectorAll("#causes a").forEach((a, k) => a.addEventListener("click", () => showIncident(k)));
+  // A link to an op keeps the cause and the violation. It is completed before the browser follows it.
+  document.addEventListener("click", (e) => {
+    const link = e.target.closest("a"), op = link && link.getAttribute("href").match(/^#(?:.*\/)?op-(\d+)$/);
+    if (op) link.href = Logic.address({ cause: shownCause, violation: state.violation, op: Number(op[1]) });
+  });
   document.querySelectorAll("a.see").forEach((a) => a.addEventListener("click", (e) => {
     e.preventDefault();
     accuse(Number(a.dataset.violation));
@@ -354,9 +384,6 @@
   window.addEventListener("resize", () => { resize(); redraw(); });
   // The canvas sticks while the page scrolls: what it shows follows.
   window.addEventListener("scroll", () => { if (lay.height > height) redraw(); }, { passive: true });
-  detail.replaceChildren(hint());
-  showFocus(m.data.focus);
-  showIncident(0);
   follow();
   draw();
   performance.mark("drawn");
