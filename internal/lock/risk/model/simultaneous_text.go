@@ -52,11 +52,14 @@ func (c Combination) harmNouns() (nouns []string) {
 	return nouns
 }
 
-// harmSentence replaces the statement that no run has shown a harm. It is empty if no combination does that harm.
-func (s *Simultaneous) harmSentence(h Harm, what string) string {
+// harmSentence describes a harm that no sampled hold has shown. It has the estimate's interval, but does not rule
+// out a higher rate. It is empty if no combination does that harm.
+func (s *Simultaneous) harmSentence(h Harm, e Estimate, what string) string {
 	for _, c := range s.combinations() {
 		if c.does(h) {
-			return fmt.Sprintf("%s after %s.", what, c.phrase())
+			return fmt.Sprintf(
+				"%s an estimated 0 to %s times a year, not counting the harm that a search found after %s.",
+				what, formatRate(e.High), c.phrase())
 		}
 	}
 	return ""

@@ -120,7 +120,7 @@ func (a *Answer) headline(found *Simultaneous) []string {
 		case a.Failed > 0:
 			return e.upperBound(what)
 		case e.Yearly == 0 && !e.vague():
-			return cmp.Or(found.harmSentence(h, what), e.sentence(what))
+			return cmp.Or(found.harmSentence(h, e, what), e.sentence(what))
 		}
 		return e.sentence(what)
 	}
