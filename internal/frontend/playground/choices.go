@@ -5,6 +5,7 @@ package playground
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,8 @@ type Choices struct {
 	Lost    bool `json:"lost"`
 	// Resource is the rule of the protected resource: plain, guarded or checked.
 	Resource string `json:"resource"`
-	Seed     uint64 `json:"seed"`
+	// Seed is a whole number. Its type lets check reject whatever was typed into its field.
+	Seed float64 `json:"seed"`
 }
 
 // The moments at which a pause may begin.
@@ -46,6 +48,7 @@ var resources = []string{scenarios.Plain, scenarios.Guarded, scenarios.Checked}
 const (
 	shortestTTL, longestTTL = 1, 60
 	longest                 = 90 // pause or jump
+	largestSeed             = 999999
 	// work is how long a holder works.
 	work = 2 * time.Second
 )
@@ -64,6 +67,8 @@ func (c Choices) check() error {
 		return fmt.Errorf("a pause must begin at %q, %q or %q, not at %q", BeforeWrite, AtWork, BeforeYes, c.Moment)
 	case !slices.Contains(resources, c.Resource):
 		return fmt.Errorf("there is no resource %q: choose one of %q", c.Resource, resources)
+	case c.Seed < 1 || c.Seed > largestSeed || c.Seed != math.Trunc(c.Seed):
+		return fmt.Errorf(`the seed must be a whole number from 1 to %d: enter one, or press "another"`, largestSeed)
 	}
 	return nil
 }
@@ -87,6 +92,9 @@ func (c Choices) lock() impl.Spec {
 
 // independent reports whether the lock uses five independent nodes.
 func (c Choices) independent() bool { return c.lock().Quorum }
+
+// isPartitioned reports whether the clients reach different majorities, which share one node.
+func (c Choices) isPartitioned() bool { return c.independent() && (c.Jump > 0 || c.Forgets) }
 
 // scenario returns the scenario file for the choices: two clients and the chosen faults.
 func (c Choices) scenario() string {
@@ -119,10 +127,10 @@ func (c Choices) faults() []string {
 	node, votes := "n1", 1 // votes needed for a grant
 	if c.independent() {
 		node, votes = "n3", 3
-		if c.Jump > 0 || c.Forgets {
-			add("at: 0", "cut: {from: [c1], to: [n4, n5], mode: reset}", "")
-			add("at: 0", "cut: {from: [c2], to: [n1, n2], mode: reset}", "")
-		}
+	}
+	if c.isPartitioned() {
+		add("at: 0", "cut: {from: [c1], to: [n4, n5], mode: reset}", "")
+		add("at: 0", "cut: {from: [c2], to: [n1, n2], mode: reset}", "")
 	}
 	const granted = "op: acquire, type: ok, nth: 1, after: 200ms"
 	if c.Jump > 0 {

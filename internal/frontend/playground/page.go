@@ -26,6 +26,8 @@ import (
 var (
 	//go:embed assets/index.html
 	indexHTML string
+	//go:embed assets/top.html
+	topHTML string
 	//go:embed assets/style.css
 	styleCSS string
 	//go:embed assets/play.js
@@ -99,17 +101,23 @@ const (
 // pages returns the files that a browser needs with either engine.
 func pages(engine string) map[string][]byte {
 	return map[string][]byte{
-		"index.html": renderTemplate(indexHTML, engine), "play.js": []byte(commonJS + playJS),
-		"risk.html": renderTemplate(riskHTML, engine), "risk.js": []byte(commonJS + riskJS),
-		"bounds.html": renderTemplate(boundsHTML, engine), "bounds.js": []byte(commonJS + boundsJS),
+		"index.html": renderTemplate(indexHTML, "./", engine), "play.js": []byte(commonJS + playJS),
+		"risk.html": renderTemplate(riskHTML, "risk.html", engine), "risk.js": []byte(commonJS + riskJS),
+		"bounds.html": renderTemplate(boundsHTML, "bounds.html", engine), "bounds.js": []byte(commonJS + boundsJS),
 	}
 }
 
-func renderTemplate(layout, engine string) []byte {
+// links lead from each page to the others.
+var links = []struct{ Path, Text string }{{"./", "One run"}, {"bounds.html", "Bounds"}, {"risk.html", "Risk"}}
+
+func renderTemplate(layout, path, engine string) []byte {
 	var b bytes.Buffer
-	err := template.Must(template.New("").Parse(layout)).Execute(&b, map[string]any{
+	page := template.Must(template.New("").Parse(layout))
+	template.Must(page.New("top").Parse(topHTML))
+	err := page.Execute(&b, map[string]any{
 		"Engine": engine, "CSS": template.CSS(ladder.Palette + styleCSS), "Stories": presets, "Locks": locks(), "File": File, "Sliders": sliders,
-		"BoundSliders": boundSliders, "BoundsCSS": template.CSS(htmlpage.CSS),
+		"BoundSliders": boundSliders, "BoundsCSS": template.CSS(htmlpage.CSS), "LargestSeed": largestSeed,
+		"Links": links, "Path": path, "IsServed": engine == onServer,
 	})
 	if err != nil {
 		panic(err) // the template and its data are fixed
@@ -127,7 +135,8 @@ const (
 	maxConcurrent   = 2
 )
 
-// Handler serves the page and executes its runs. Mount it at a path that ends with a slash.
+// Handler serves the page and executes its runs. Mount it at a path that ends with a slash. Its pages link to the
+// list of results at the root.
 func Handler() http.Handler {
 	mux := http.NewServeMux()
 	for name, text := range pages(onServer) {

@@ -35,7 +35,8 @@ func TestStories(t *testing.T) {
 		"A node loses its data":                 "both with a valid lease",
 		"No faults":                             "The lock held",
 	}
-	lost := regexp.MustCompile(`Damage: [1-9]`)
+	lost := regexp.MustCompile(`^[1-9]\d* of \d+ acknowledged writes lost`)
+	lossOnN3 := regexp.MustCompile(`n3 lost c1's token|c1's token expired on n3`)
 	for _, s := range presets {
 		a := asked(t, s.of)
 		if want[s.Name] == "" || !strings.Contains(a.Headline, want[s.Name]) || a.Error != "" {
@@ -43,11 +44,77 @@ func TestStories(t *testing.T) {
 		}
 		// Only a store that takes every write loses some.
 		held := strings.HasPrefix(a.Headline, "The lock held")
-		if damaged := lost.MatchString(strings.Join(a.Details, " ")); damaged == (held || s.of.Resource != "plain") {
-			t.Errorf("%s: damage %v, %q", s.Name, damaged, a.Details)
+		wantClass := "violation"
+		switch {
+		case held:
+			wantClass = "pass"
+		case s.of.Resource != "plain":
+			wantClass = "warning"
+		}
+		if a.Class != wantClass || lost.MatchString(a.Headline) != (wantClass == "violation") || a.Hint != "" {
+			t.Errorf("%s: the banner is %s, want %s: %q, with the hint %q", s.Name, a.Class, wantClass, a.Headline, a.Hint)
+		}
+		details := strings.Join(a.Details, " ")
+		blamesOneNode := strings.Contains(details, "one node was enough") && lossOnN3.MatchString(details)
+		if blamesOneNode != (s.of.Jump > 0 || s.of.Forgets) {
+			t.Errorf("%s: the details are %q", s.Name, details)
 		}
 		if !strings.Contains(a.Picture, "<svg") || !strings.Contains(a.Lanes, "c1") || len(a.SHA256) != 64 || !strings.Contains(a.Command, "--lock "+s.of.Lock) {
 			t.Errorf("%s: a part is missing: %+v", s.Name, a)
+		}
+	}
+}
+
+// A lost reply is the more severe finding of this run, but the pause loses the writes.
+func TestTheHeadlineHasTheWorstHarm(t *testing.T) {
+	a := asked(t, Choices{Lock: "basic", TTL: 10, Pause: 15, Moment: BeforeWrite, Lost: true, Resource: "plain", Seed: 1})
+	if !strings.HasPrefix(a.Headline, "2 of 8 acknowledged writes lost") || !strings.Contains(a.Headline, "Two clients") {
+		t.Errorf("the headline is %q", a.Headline)
+	}
+	if len(a.Details) != 2 || !strings.Contains(a.Details[0], "outlived") || !strings.Contains(a.Details[1], "acquire") {
+		t.Errorf("want the overrun and then the failed acquire, got %q", a.Details)
+	}
+	if !strings.Contains(a.Picture, "LOST UPDATE") {
+		t.Error("the picture has no lost update")
+	}
+}
+
+func TestAnAnswerClaimsOnlyWhatItsRunShows(t *testing.T) {
+	// The node loses c2's key while c1 is paused, so nobody becomes a second holder.
+	a := asked(t, Choices{Lock: "redlock", TTL: 10, Pause: 15, Moment: BeforeYes, Forgets: true, Resource: "plain", Seed: 1})
+	if a.Class != "warning" || !strings.HasPrefix(a.Headline, "The lock never had two holders") {
+		t.Errorf("after a loss of data without harm the banner is %s: %q", a.Class, a.Headline)
+	}
+	a = asked(t, Choices{Lock: "redlock", TTL: 10, Jump: 1, Moment: BeforeWrite, Resource: "plain", Seed: 1})
+	if details := strings.Join(a.Details, " "); a.Class != "pass" || strings.Contains(details, "was enough") {
+		t.Errorf("after a harmless jump the banner is %s: %q", a.Class, details)
+	}
+}
+
+func TestHalfOfFencingGetsAHint(t *testing.T) {
+	for chosen, want := range map[[2]string]string{
+		{"basic", "guarded"}: "Choose the lock", {"redlock", "guarded"}: "Choose the lock",
+		{"basic+fence", "plain"}: "Choose the store", {"reference", "plain"}: "Choose the store",
+		{"basic+fence", "guarded"}: "", {"basic+fence", "checked"}: "", {"basic", "plain"}: "",
+	} {
+		a := asked(t, Choices{Lock: chosen[0], Resource: chosen[1], TTL: 10, Pause: 15, Moment: BeforeWrite, Seed: 1})
+		if !strings.Contains(a.Hint, want) || (a.Hint == "") != (want == "") || a.Error != "" {
+			t.Errorf("%s: the hint is %q, want %q %s", chosen, a.Hint, want, a.Error)
+		}
+	}
+}
+
+// Each page links to the others, and to the results only where a server lists them.
+func TestNavigation(t *testing.T) {
+	for engine, results := range map[string]int{onServer: 1, inWorker: 0} {
+		for name, path := range map[string]string{"index.html": "./", "bounds.html": "bounds.html", "risk.html": "risk.html"} {
+			page := string(pages(engine)[name])
+			if n := strings.Count(page, `<a href="/">Results</a>`); n != results {
+				t.Errorf("%s, %s: %d links to the results, want %d", engine, name, n, results)
+			}
+			if strings.Count(page, "<a href=") != 3+results || !strings.Contains(page, `"`+path+`" aria-current="page"`) {
+				t.Errorf("%s, %s: the links between the pages are wrong", engine, name)
+			}
 		}
 	}
 }
@@ -69,10 +136,13 @@ func TestEveryChoiceRuns(t *testing.T) {
 func TestRefused(t *testing.T) {
 	good := `"lock":"basic","ttl":10,"moment":"write","resource":"plain"`
 	for request, want := range map[string]string{
-		`{`:                          "read the choices",
-		`{"lock":"<b>"}`:             "there is no lock",
-		`{` + good + `,"jump":-1}`:   "must be between 0 and 90",
-		`{` + good + `,"pause":1e9}`: "must be between 0 and 90",
+		`{`:                                                "read the choices",
+		`{` + good + `,"seed":-1}`:                         "from 1 to 999999: enter one",
+		`{` + good + `,"seed":1.5}`:                        "from 1 to 999999: enter one",
+		`{` + good + `,"seed":1e30}`:                       "from 1 to 999999: enter one",
+		`{"lock":"<b>"}`:                                   "there is no lock",
+		`{` + good + `,"jump":-1}`:                         "must be between 0 and 90",
+		`{` + good + `,"pause":1e9}`:                       "must be between 0 and 90",
 		strings.Replace(`{`+good+`}`, "10", "0", 1):        "must be between 1 and 60",
 		strings.Replace(`{`+good+`}`, "write", "later", 1): "a pause must begin at",
 		strings.Replace(`{`+good+`}`, "plain", "a: b", 1):  "there is no resource",

@@ -47,6 +47,9 @@ var sliders = []struct {
 	}},
 }
 
+// harms is the number of sentences about harms with which the headline of a report begins.
+const harms = 2
+
 // question holds the values of the controls.
 type question struct {
 	Lock    string             `json:"lock"`
@@ -55,7 +58,9 @@ type question struct {
 
 // estimate is an intermediate or final result for the page.
 type estimate struct {
+	// Headline has a sentence for each harm. It stays on the screen, so what qualifies it is in Details.
 	Headline []string `json:"headline,omitempty"`
+	Details  []string `json:"details,omitempty"`
 	// Causes and Changes are tables, each starting with its header.
 	Causes  [][]string     `json:"causes,omitempty"`
 	Changes [][]string     `json:"changes,omitempty"`
@@ -106,7 +111,8 @@ func study(ctx context.Context, request []byte, send func(estimate), between fun
 		e := estimate{Headline: []string{"So far, " + r.SoFar() + "."}, Curve: new(r.Curve()), Command: command(q, s.Holds), Runs: runs, Settled: settled}
 		e.Causes, e.Changes = r.Tables()
 		if settled {
-			e.Headline = r.Headline()
+			lines := r.Headline()
+			e.Headline, e.Details = lines[:harms], lines[harms:]
 		}
 		return e
 	}

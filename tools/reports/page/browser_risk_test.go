@@ -17,10 +17,10 @@ func TestPlaygroundTimes(t *testing.T) {
 		t.Run("visit", func(t *testing.T) {
 			b := open(t)
 			b.visit(address, address)
-			first := replayed(b, "")
+			replayed(b)
 			ask[bool](b, `navigator.serviceWorker.ready.then(() => true)`)
 			clicked := ask[float64](b, `($("another").click(), performance.now())`)
-			replayed(b, first)
+			replayed(b)
 			t.Logf("first picture %d ms, first run in the browser %d ms, the next %d ms", ask[int](b, shown, 0, 0), ask[int](b, shown, 1, 0), ask[int](b, shown, -1, clicked))
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,8 +25,17 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
-// browserTimeout is the timeout for any step in the browser. It allows for a busy machine.
-const browserTimeout = 90 * time.Second
+// timeLeft returns how long a step in the browser may take. How fast the machine is must not decide a test, so
+// that is until shortly before go test's own timeout, which would not name the step or end the browser.
+func timeLeft(t testing.TB) time.Duration {
+	const cleanup, unlimited = 10 * time.Second, 24 * time.Hour
+	if test, ok := t.(*testing.T); ok {
+		if deadline, isSet := test.Deadline(); isSet {
+			return time.Until(deadline) - cleanup
+		}
+	}
+	return unlimited
+}
 
 // chromium finds the browser. Without one the test skips on a laptop, and fails
 // where everything must be tested.
@@ -51,6 +61,9 @@ type tab struct {
 	wrong  []string // errors on the console
 	asked  []string // addresses that were requested
 	inside []string // allowed URL prefixes
+
+	// isCutOff is set once the test makes requests fail, which the browser logs.
+	isCutOff atomic.Bool
 }
 
 // open starts a browser with one empty page. The browser, its children and its
@@ -66,7 +79,7 @@ func open(t testing.TB) *tab {
 	var said bytes.Buffer
 	opts := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]),
 		chromedp.ExecPath(path), chromedp.CombinedOutput(&said), chromedp.WindowSize(1280, 900),
-		chromedp.WSURLReadTimeout(browserTimeout),
+		chromedp.WSURLReadTimeout(timeLeft(t)),
 		// Nothing resolves: a page that asked for anything would fail at it.
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
 		chromedp.Flag("hide-scrollbars", true))
@@ -111,6 +124,9 @@ func (b *tab) recordEvent(ev any) {
 	case *runtime.EventConsoleAPICalled:
 		b.wrong = append(b.wrong, fmt.Sprintf("console.%s: %s", e.Type, reported(e.Args)))
 	case *log.EventEntryAdded:
+		if b.isCutOff.Load() && strings.Contains(e.Entry.Text, "net::ERR_") {
+			return
+		}
 		b.wrong = append(b.wrong, fmt.Sprintf("%s: %s %v", e.Entry.Level, e.Entry.Text, reported(e.Entry)))
 	}
 }
@@ -143,7 +159,7 @@ func (b *tab) judge() {
 // do runs steps one after the other.
 func (b *tab) do(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, browserTimeout)
+	ctx, cancel := context.WithTimeout(b.ctx, timeLeft(b.t))
 	defer cancel()
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		b.t.Fatal(err)
@@ -162,7 +178,7 @@ func (b *tab) visit(address, base string) {
 // ask evaluates a script.
 func ask[T any](b *tab, script string, args ...any) T {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, browserTimeout)
+	ctx, cancel := context.WithTimeout(b.ctx, timeLeft(b.t))
 	defer cancel()
 	v, err := chromedp.Run(ctx, chromedp.Evaluate[T](fmt.Sprintf(script, args...), chromedp.EvalAwaitPromise))
 	if err != nil {
@@ -199,7 +215,7 @@ func media(theme string) chromedp.Action[chromedp.Void] {
 // picture saves a screenshot of the whole page as a test artifact.
 func (b *tab) picture(name string) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, browserTimeout)
+	ctx, cancel := context.WithTimeout(b.ctx, timeLeft(b.t))
 	defer cancel()
 	png, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
 	if err != nil {

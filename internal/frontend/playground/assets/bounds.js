@@ -18,6 +18,8 @@
  * The functions of common.js, which precedes this file in the page's script.
  * @typedef {object} Common
  * @property {(topic: string, show: (answer: Answer) => void) => (request: string, end: AbortSignal) => void} streamFrom
+ * @property {() => URLSearchParams} linked
+ * @property {(values: Record<string, string | number>, link?: URLSearchParams) => void} remember
  */
 const common = /** @type {Common} */ (/** @type {unknown} */ (globalThis));
 
@@ -25,10 +27,10 @@ const common = /** @type {Common} */ (/** @type {unknown} */ (globalThis));
 const required = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 const lockChoice = /** @type {HTMLSelectElement} */ (required("lock"));
-const boundSliders = [...required("choices").querySelectorAll("input")];
+const boundFields = [...required("choices").querySelectorAll("input")].filter((input) => input.type === "number");
 const search = common.streamFrom("bounds", showAnswer);
 
-// A slider that is still being moved starts no search.
+// A control that is still being changed starts no search.
 const settleMillis = 150;
 
 let question = new AbortController();
@@ -36,37 +38,52 @@ let question = new AbortController();
 /** The HTML that each part has, so that an unchanged one keeps its focus and its open details. */
 const shownParts = new WeakMap();
 
-/** @param {HTMLInputElement} slider */
-function labelSlider(slider) {
-  const { unit, zero } = slider.dataset;
-  const words = slider.valueAsNumber === 0 && zero ? zero : `${slider.value} ${unit}`.trim();
-  slider.setAttribute("aria-valuetext", words);
-  /** @type {HTMLOutputElement} */ (slider.previousElementSibling).value = words;
+/**
+ * The field has the value. Its slider shows the nearest step, and grows for a value beyond its end.
+ * @param {HTMLInputElement} field
+ * @param {EventTarget | null} changed
+ */
+function syncSlider(field, changed) {
+  const slider = /** @type {HTMLInputElement} */ (required(`${field.name}-slider`));
+  if (slider === changed) {
+    field.value = slider.value;
+  } else if (field.validity.valid && field.value !== "") {
+    slider.max = String(Math.max(Number(slider.dataset.max), Math.ceil(field.valueAsNumber)));
+    slider.value = field.value;
+  }
+  slider.disabled = field.disabled = field.name === "nodes" && lockChoice.value !== "redlock";
+  const { unit = "", zero } = field.dataset;
+  const isAbsent = field.valueAsNumber === 0 && zero;
+  slider.setAttribute("aria-valuetext", isAbsent ? zero : `${field.value} ${unit}`.trim());
+  /** @type {HTMLElement} */ (field.nextElementSibling).textContent = isAbsent ? zero : unit;
 }
 
-/** @param {number} delayMillis */
-function askAfter(delayMillis) {
+/**
+ * @param {EventTarget | null} changed the control that the visitor has changed
+ * @param {URLSearchParams} [link] the link that has set the controls
+ */
+function askAgain(changed, link) {
   const lock = lockChoice.value;
-  boundSliders.forEach(labelSlider);
-  required("nodes").toggleAttribute("disabled", lock !== "redlock");
-  const values = boundSliders.map((slider) => [slider.name, slider.value]);
-  history.replaceState(null, "", "#" + new URLSearchParams([["lock", lock], ...values]));
+  for (const field of boundFields) syncSlider(field, changed);
+  const numbers = Object.fromEntries(boundFields.map((field) => [field.name, field.valueAsNumber]));
+  const entered = Object.entries(numbers).filter(([, value]) => Number.isFinite(value));
+  common.remember({ lock, ...Object.fromEntries(entered) }, link);
   document.body.dataset.state = "stale";
   required("progress").textContent = "Searching for harm...";
-  required("copied").textContent = "";
 
   question.abort();
   question = new AbortController();
   const { signal } = question;
-  const numbers = Object.fromEntries(values.map(([name, value]) => [name, Number(value)]));
-  setTimeout(() => signal.aborted || search(JSON.stringify({ lock, numbers }), signal), delayMillis);
+  setTimeout(() => signal.aborted || search(JSON.stringify({ lock, numbers }), signal), changed ? settleMillis : 0);
 }
 
 /** @param {Answer} answer */
 function showAnswer(answer) {
-  const headline = answer.error ? `This cannot be run: ${answer.error}` : `${answer.label}: ${answer.headline}`;
+  const separator = answer.class === "pass" ? " " : ": "; // that headline continues its label
+  const headline = answer.error ?? answer.label + separator + answer.headline;
   if (required("headline").textContent !== headline) required("headline").textContent = headline; // it is read aloud
   required("outcome").className = answer.class ?? "unknown";
+  required("pictures").classList.toggle("failed", Boolean(answer.error));
   const runs = answer.runs ? `${answer.runs} runs.` : "";
   required("progress").textContent = answer.next ? `${runs} Searching for ${answer.next}...` : runs;
   for (const part of document.querySelectorAll("[data-part]")) {
@@ -79,18 +96,17 @@ function showAnswer(answer) {
   document.body.dataset.state = answer.final ? "final" : "partial";
 }
 
-// A slider rounds a value from the link to one of its steps.
 function followLink() {
-  const link = new URLSearchParams(location.hash.slice(1));
+  const link = common.linked();
   lockChoice.value = link.get("lock") ?? "";
   if (lockChoice.selectedIndex < 0) lockChoice.value = "redlock";
-  for (const slider of boundSliders) {
-    const value = parseFloat(link.get(slider.name) ?? "");
-    slider.value = Number.isFinite(value) ? String(value) : slider.defaultValue;
+  for (const field of boundFields) {
+    const value = parseFloat(link.get(field.name) ?? "");
+    field.value = Number.isFinite(value) ? String(value) : field.defaultValue;
   }
-  askAfter(0);
+  askAgain(null, link);
 }
 
-required("choices").addEventListener("input", () => askAfter(settleMillis));
+required("choices").addEventListener("input", ({ target }) => askAgain(target));
 addEventListener("hashchange", followLink);
 followLink();

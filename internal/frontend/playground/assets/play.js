@@ -3,14 +3,14 @@
 const engines = {
   worker() {
     const worker = startWorker();
-    return (request) => new Promise((resolve, reject) => {
-      worker.onmessage = (e) => e.data.error ? reject(new Error(e.data.error)) : resolve(JSON.parse(e.data.answer));
-      worker.onerror = (e) => reject(new Error(e.message || "the simulator did not start"));
+    const broken = new Promise((resolve) => worker.addEventListener("error", (e) => resolve({ error: notLoaded(e.message) })));
+    return (request) => Promise.race([broken, new Promise((resolve) => {
+      worker.onmessage = ({ data }) => resolve(data.error ? { error: notLoaded(data.error) } : parse(data.answer));
       worker.postMessage(request);
-    });
+    })]);
   },
   server() {
-    return async (request) => (await post("answer", request)).json();
+    return async (request) => parse(await (await post("answer", request)).text().catch(() => { throw stopped(); }));
   },
 };
 const ask = engines[document.documentElement.dataset.engine]();
@@ -31,11 +31,10 @@ function write(c) {
   for (const name of fields) {
     const f = form.elements[name];
     if (c[name] === undefined) continue;
+    const isOffered = f.tagName === "SELECT" ? [...f.options].some((o) => o.value === c[name]) : Number.isFinite(parseFloat(c[name]));
     if (f.type === "checkbox") f.checked = c[name] === true || c[name] === "true";
-    else f.value = c[name];
-    if (f.tagName === "SELECT" && f.selectedIndex < 0) f.selectedIndex = 0;
+    else if (isOffered) f.value = f.tagName === "SELECT" ? c[name] : parseFloat(c[name]);
   }
-  label();
 }
 
 function label() {
@@ -51,10 +50,14 @@ function label() {
 
 let wanted = null, playing = false, fits = 0;
 
+function changed(link) {
+  label();
+  remember(read(), link);
+  play();
+}
+
 async function play() {
-  const c = read();
-  history.replaceState(null, "", "#" + new URLSearchParams(Object.entries(c)));
-  wanted = JSON.stringify({ ...c, columns: fits = columns() });
+  wanted = JSON.stringify({ ...read(), columns: fits = columns() });
   if (playing) return; // the last choice counts
   playing = true;
   while (wanted !== null) {
@@ -80,9 +83,11 @@ function columns() {
 
 function show(a) {
   const out = $("outcome");
-  out.className = a.error ? "unknown" : a.verdict;
-  $("headline").textContent = a.error ? "This cannot be run: " + a.error : a.headline;
-  $("details").replaceChildren(...(a.details || []).map((text) => element("p", text)));
+  out.className = a.error ? "unknown" : a.class;
+  $("headline").textContent = a.error || a.headline;
+  showDetails(a.details);
+  $("hint").textContent = a.hint || "";
+  $("pictures").classList.toggle("failed", Boolean(a.error));
   $("ladder").innerHTML = a.picture || ""; // drawn and escaped by holdfast
   $("lanes").textContent = a.lanes || "";
   $("scenario").textContent = a.scenario || "";
@@ -92,18 +97,23 @@ function show(a) {
   performance.mark("shown");
 }
 
-form.addEventListener("input", () => { label(); play(); });
-$("another").addEventListener("click", () => { form.elements.seed.value = Number(form.elements.seed.value) % 999999 + 1; label(); play(); });
+form.addEventListener("input", () => changed());
+$("another").addEventListener("click", () => {
+  const seed = form.elements.seed;
+  seed.value = seed.validity.valid ? Number(seed.value) % seed.max + 1 : 1;
+  changed();
+});
 $("stories").addEventListener("click", (e) => {
-  if (e.target.dataset.choices) { write(JSON.parse(e.target.dataset.choices)); play(); }
+  if (e.target.dataset.choices) { write(JSON.parse(e.target.dataset.choices)); changed(); }
 });
 addEventListener("hashchange", start);
 addEventListener("resize", () => { if (columns() !== fits) play(); });
 
 function start() {
   write(JSON.parse($("stories").querySelector("button").dataset.choices));
-  write(Object.fromEntries(new URLSearchParams(location.hash.slice(1))));
-  play();
+  const link = linked();
+  write(Object.fromEntries(link));
+  changed(link);
 }
 start();
 

@@ -17,7 +17,7 @@ function inWords(x, unit) {
 let asking = new AbortController(), curve = null;
 
 // play waits for a slider that is still being moved.
-function play(moved) {
+function play(moved, link) {
   // No lock is held for longer than from one grant to the next: the other slider gives way.
   while (valueOf($("hold")) > valueOf($("every"))) {
     if (moved === $("every")) $("hold").stepDown();
@@ -28,10 +28,9 @@ function play(moved) {
     numbers[s.name] = valueOf(s);
     s.setAttribute("aria-valuetext", s.previousElementSibling.value = inWords(valueOf(s), s.dataset.unit));
   }
-  history.replaceState(null, "", "#" + new URLSearchParams({ lock, ...numbers }));
+  remember({ lock, ...numbers }, link);
   document.body.dataset.state = "stale";
-  $("progress").textContent = "Playing...";
-  $("copied").textContent = "";
+  $("progress").textContent = "Running...";
   asking.abort();
   const { signal } = asking = new AbortController();
   setTimeout(() => signal.aborted || ask(JSON.stringify({ lock, numbers }), signal), moved ? 150 : 0);
@@ -40,7 +39,9 @@ function play(moved) {
 function show(e) {
   $("outcome").className = e.error ? "unknown" : "";
   $("headline").setAttribute("aria-busy", !e.final); // only the last is read aloud
-  $("headline").textContent = e.error ? "This cannot be run: " + e.error : e.headline.join("\n");
+  $("headline").textContent = e.error || e.headline.join("\n");
+  showDetails(e.details);
+  $("pictures").classList.toggle("failed", Boolean(e.error));
   $("progress").textContent = e.error ? "" : e.final ? `From ${e.runs} runs, with 95 % intervals.`
     : `${e.runs} runs so far. ` + (e.settled ? "Now trying other TTLs and locks..." : "The confidence intervals are still narrowing...");
   for (const name of ["causes", "changes"]) {
@@ -94,7 +95,7 @@ function draw() {
 
 // start sets the controls as the link says, each slider to its nearest step.
 function start() {
-  const link = new URLSearchParams(location.hash.slice(1)), lock = form.elements.lock;
+  const link = linked(), lock = form.elements.lock;
   lock.value = link.get("lock");
   if (lock.selectedIndex < 0) lock.selectedIndex = 0;
   for (const s of sliders) {
@@ -103,7 +104,7 @@ function start() {
     s.max = off.length - 1;
     s.value = off.indexOf(Math.min(...off));
   }
-  play();
+  play(null, link);
 }
 
 form.addEventListener("input", (e) => play(e.target));

@@ -5,7 +5,7 @@ importScripts("wasm_exec.js");
 const go = new Go();
 const ready = (async () => {
   const packed = await fetch("holdfast.wasm.gz");
-  if (!packed.ok) throw new Error("the simulator could not be loaded: " + packed.status);
+  if (!packed.ok) throw new Error("status " + packed.status);
   const unpacked = new Response(packed.body.pipeThrough(new DecompressionStream("gzip")), { headers: { "Content-Type": "application/wasm" } });
   const { instance } = await WebAssembly.instantiateStreaming(unpacked, go.importObject);
   go.run(instance);
