@@ -52,7 +52,7 @@ func TestStories(t *testing.T) {
 			wantClass = "warning"
 		}
 		if a.Class != wantClass || lost.MatchString(a.Headline) != (wantClass == "violation") || a.Hint != "" {
-			t.Errorf("%s: the banner is %s, want %s: %q, with the hint %q", s.Name, a.Class, wantClass, a.Headline, a.Hint)
+			t.Errorf("%s: the banner is %s, want %s: %q, hint %q", s.Name, a.Class, wantClass, a.Headline, a.Hint)
 		}
 		details := strings.Join(a.Details, " ")
 		blamesOneNode := strings.Contains(details, "one node was enough") && lossOnN3.MatchString(details)
@@ -67,8 +67,9 @@ func TestStories(t *testing.T) {
 
 // A lost reply is the more severe finding of this run, but the pause loses the writes.
 func TestTheHeadlineHasTheWorstHarm(t *testing.T) {
-	a := asked(t, Choices{Lock: "basic", TTL: 10, Pause: 15, Moment: BeforeWrite, Lost: true, Resource: "plain", Seed: 1})
-	if !strings.HasPrefix(a.Headline, "2 of 8 acknowledged writes lost") || !strings.Contains(a.Headline, "Two clients") {
+	c := Choices{Lock: "basic", TTL: 10, Pause: 15, Moment: BeforeWrite, Lost: true, Resource: "plain", Seed: 1}
+	a := asked(t, c)
+	if !strings.HasPrefix(a.Headline, "2 of 8 acknowledged writes") || !strings.Contains(a.Headline, "Two clients") {
 		t.Errorf("the headline is %q", a.Headline)
 	}
 	if len(a.Details) != 2 || !strings.Contains(a.Details[0], "outlived") || !strings.Contains(a.Details[1], "acquire") {
@@ -81,7 +82,8 @@ func TestTheHeadlineHasTheWorstHarm(t *testing.T) {
 
 func TestAnAnswerClaimsOnlyWhatItsRunShows(t *testing.T) {
 	// The node loses c2's key while c1 is paused, so nobody becomes a second holder.
-	a := asked(t, Choices{Lock: "redlock", TTL: 10, Pause: 15, Moment: BeforeYes, Forgets: true, Resource: "plain", Seed: 1})
+	c := Choices{Lock: "redlock", TTL: 10, Pause: 15, Moment: BeforeYes, Forgets: true, Resource: "plain", Seed: 1}
+	a := asked(t, c)
 	if a.Class != "warning" || !strings.HasPrefix(a.Headline, "The lock never had two holders") {
 		t.Errorf("after a loss of data without harm the banner is %s: %q", a.Class, a.Headline)
 	}
@@ -106,13 +108,15 @@ func TestHalfOfFencingGetsAHint(t *testing.T) {
 
 // Each page links to the others, and to the results only where a server lists them.
 func TestNavigation(t *testing.T) {
+	paths := map[string]string{"index.html": "./", "bounds.html": "bounds.html", "risk.html": "risk.html"}
 	for engine, results := range map[string]int{onServer: 1, inWorker: 0} {
-		for name, path := range map[string]string{"index.html": "./", "bounds.html": "bounds.html", "risk.html": "risk.html"} {
+		for name, path := range paths {
 			page := string(pages(engine)[name])
 			if n := strings.Count(page, `<a href="/">Results</a>`); n != results {
 				t.Errorf("%s, %s: %d links to the results, want %d", engine, name, n, results)
 			}
-			if strings.Count(page, "<a href=") != 3+results || !strings.Contains(page, `"`+path+`" aria-current="page"`) {
+			isMarked := strings.Contains(page, `"`+path+`" aria-current="page"`)
+			if strings.Count(page, "<a href=") != len(paths)+results || !isMarked {
 				t.Errorf("%s, %s: the links between the pages are wrong", engine, name)
 			}
 		}

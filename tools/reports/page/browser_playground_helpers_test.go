@@ -13,7 +13,8 @@ func replayed(b *tab) (sha256 string) {
 	b.t.Helper()
 	return ask[string](b, `new Promise((done, fail) => (function look() {
 		const { classList } = $("outcome");
-		if (classList.contains("busy") || !classList.contains("unknown") && !document.body.dataset.sha256) setTimeout(look, 20);
+		const isAnswered = classList.contains("unknown") || document.body.dataset.sha256;
+		if (classList.contains("busy") || !isAnswered) setTimeout(look, 20);
 		else if (document.body.dataset.sha256) done(document.body.dataset.sha256);
 		else fail(new Error($("headline").textContent));
 	})())`)
