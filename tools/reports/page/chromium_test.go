@@ -79,7 +79,7 @@ func open(t testing.TB) *tab {
 	var said bytes.Buffer
 	opts := append(slices.Clone(chromedp.DefaultExecAllocatorOptions[:]),
 		chromedp.ExecPath(path), chromedp.CombinedOutput(&said), chromedp.WindowSize(1280, 900),
-		chromedp.WSURLReadTimeout(timeLeft(t)),
+		chromedp.WSURLReadTimeout(timeLeft(t)), chromedp.StartTimeout(timeLeft(t)),
 		// Nothing resolves: a page that asked for anything would fail at it.
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
 		chromedp.Flag("hide-scrollbars", true))
