@@ -156,3 +156,19 @@ func TestBashReadsNoStartupFile(t *testing.T) {
 		}
 	}
 }
+
+// A shell script does this with "exec 3<file".
+func TestAProgramReplacesItsConnectionToTheSimulator(t *testing.T) {
+	const start = "import os, socket, time\n"
+	for name, script := range map[string]string{
+		"by a silent socket": "a, b = socket.socketpair()\nos.dup2(a.fileno(), 3)\ntime.sleep(1)",
+		"by a pipe":          "os.dup2(os.pipe()[0], 3)\ntime.sleep(1)",
+		"by a file":          "os.dup2(os.open(os.devnull, os.O_RDWR), 3)\ntime.sleep(1)",
+		"by nothing":         "os.close(3)\ntime.sleep(1)",
+	} {
+		h := runProgram(t, Program{Args: []string{"python3", "-c", start + script}})
+		if h.err == nil || !strings.Contains(h.err.Error(), "replaced file descriptor 3") {
+			t.Errorf("%s: %v", name, h.err)
+		}
+	}
+}

@@ -38,7 +38,9 @@ func (a *answer) bytes() []byte   { return unsafe.Slice((*byte)(unsafe.Pointer(a
 // receive waits for the program's next question. Virtual time does not advance meanwhile.
 func (p *Process) receive(w *watchdog) (q question, fd int, err error) {
 	if q, fd, err = receiveQuestion(p.control, w); errors.Is(err, errClosed) {
-		err = p.exitError()
+		if err = awaitExit(w); err == nil {
+			err = p.exitError()
+		}
 	}
 	return q, fd, err
 }
@@ -100,6 +102,24 @@ func parseDescriptor(rights []byte) (int, error) {
 		return -1, fmt.Errorf("receive a connection from the program: %w", err)
 	}
 	return fds[0], nil
+}
+
+// awaitExit waits for the end of a program whose connection has closed. It may instead go on without that connection.
+func awaitExit(w *watchdog) error {
+	const pause = time.Millisecond // an exit closes the connection just before it can be seen
+	for waited := pause; !hasExited(w.pid); waited += pause {
+		length := unix.NsecToTimespec(int64(pause))
+		_ = unix.Nanosleep(&length, nil) // package time is virtual here
+		if waited%checkInterval != 0 {
+			continue
+		}
+		if err := w.check(); errors.Is(err, ErrUnable) || errors.Is(err, ErrBusy) {
+			return unable("it has closed or replaced file descriptor 3, which connects it to the simulator")
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // exitError describes how the program exited, with the end of its standard error. It does not reap it.

@@ -78,6 +78,14 @@ static void ask(int64_t what, int64_t a) {
 // application may then have work.
 static int ran = 1;
 
+// end_disconnected ends an adapter that can no longer reach the simulator. Its error shows the message.
+static void end_disconnected(void) {
+	static const char why[] = "holdfast: this program has closed or replaced file descriptor 3, "
+		"which connects it to the simulator\n";
+	KERNEL(SYS_write, 2, why, sizeof why - 1);
+	KERNEL(SYS_exit_group, 1);
+}
+
 // ask tells the simulator something, and hears what time it is then.
 static void ask(int64_t what, int64_t a) {
 	struct answer answer = {0};
@@ -88,6 +96,7 @@ static void ask(int64_t what, int64_t a) {
 		// One that waits in the read is also woken when its question is taken.
 		KERNEL(SYS_ppoll, (&(struct pollfd){simulator, POLLIN, 0}), 1, 0, 0, 8);
 		while ((r = KERNEL(SYS_recvfrom, simulator, &answer, sizeof answer, MSG_WAITALL)) == -EINTR) {}
+		if ((r == -EBADF || r == -ENOTSOCK) && !application()) end_disconnected();
 		if (r != sizeof answer) KERNEL(SYS_exit_group, 0); // the run is over
 		if (answer.order && !application()) stop_compiler();
 		if (answer.order == KEEP) keep(answer.seed);
