@@ -63,6 +63,10 @@ func (e *evidence) activityOf(client string) *activity {
 	for _, invoke := range pending {
 		add(invoke, e.End, false)
 	}
+	for _, running := range e.LeftRunning(client) { // holdfast releases a grant that comes after its caller has left
+		a.all[stepRelease] = append(a.all[stepRelease], running)
+		a.unsettled[stepRelease] = append(a.unsettled[stepRelease], running)
+	}
 	if e.renews() {
 		holds := e.holdsOf(client)
 		a.all[stepRenew] = append(a.all[stepRenew], holds...)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -101,6 +102,35 @@ func TestTheHistoryShowsWhichStepDeletes(t *testing.T) {
 		if strings.Join(got, " ") != c.want || slices.Contains(lines, "") {
 			t.Errorf("blind in %s, with the faults %q: findings at %q, lines %q", c.blind, c.faults, got, lines)
 		}
+	}
+}
+
+// abandonedLock is a blind lock whose c2 never answers in time, as an adapter that cannot stop waiting. Its second call
+// finds the release of the grant that the first one has got meanwhile.
+type abandonedLock struct {
+	*blindLock
+	calls int
+}
+
+func (l *abandonedLock) Acquire(ctx context.Context) (impl.Lease, error) {
+	if l.env.Client != "c2" {
+		return l.blindLock.Acquire(ctx)
+	}
+	time.Sleep(l.env.TTL / 20)
+	l.calls++
+	if l.calls == 2 {
+		_ = blindLease{l.blindLock, ""}.remove("release") // nobody waits for its result
+	}
+	return nil, impl.ErrUnknownOutcome.With("acquire", "", l.env.Name, impl.ErrUnanswered)
+}
+
+func TestTheReleaseOfALateGrantIsNotTakenForAnAcquire(t *testing.T) {
+	executor := runs.Of(impl.Spec{Name: "late", SilentRelease: true, New: func(env impl.Env) (impl.Lock, error) {
+		return &abandonedLock{blindLock: &blindLock{redis.NewClient(env.Nodes[0].Options()), env, "release"}}, nil
+	}})
+	run, _ := simulateOn(t, executor, "late", "clients: 3\nworkload: {hold: 0.8ttl}\nlength: 1ttl\n", "")
+	if steps := firstOf(t, run.Checks, checks.Ownership).Steps; !slices.Contains(steps, "release") {
+		t.Errorf("the delete is at %q", steps)
 	}
 }
 
