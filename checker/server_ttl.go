@@ -33,7 +33,7 @@ var ttlGravity = []string{NoTTL, Gone, TooLong, TooShort, Shrinks}
 //
 // A short TTL is excused if a fault delayed the command; see [facts.Facts.Waited].
 func timeToLive(f evidence) Result {
-	t := &ttlChecker{facts: f, first: map[string]int64{}}
+	t := &ttlChecker{facts: f, first: map[string]int64{}, isBare: map[string]bool{}}
 	granted := map[string]*facts.Acquisition{}
 	for _, a := range f.Holds() {
 		if a.Alias != "" && granted[a.Alias] == nil {
@@ -59,31 +59,35 @@ func timeToLive(f evidence) Result {
 type ttlChecker struct {
 	facts  evidence
 	judged int
-	// first maps a token to the PTTL with which its key was created.
+	// first maps a token to the PTTL with which its key was created, or to the first one after it was bare.
 	first map[string]int64
-	found []Found
+	// isBare has the tokens whose key was found without a TTL, and has not got one since.
+	isBare map[string]bool
+	found  []Found
 }
 
 func (t *ttlChecker) judge(s *facts.Touch, granted *facts.Acquisition) {
 	f := t.facts
 	asked := f.History.Header.TTL.Milliseconds()
 	off := max(asked/facts.TTLTolerance, f.Keys.Noise)
-	if s.Made() {
-		t.first[s.Owner] = s.PTTL
+	isFirst := s.Made() || t.isBare[s.Owner]
+	if isFirst {
+		t.first[s.Owner], t.isBare[s.Owner] = s.PTTL, false
 	}
 	first, known := t.first[s.Owner]
 	switch {
 	case s.PTTL == -1:
 		if bare := t.timeWithoutTTL(s); bare >= instant { // a node may stall inside a transaction
+			t.isBare[s.Owner] = true
 			t.add(NoTTL, s, "no TTL: if it dies now, nobody can take the lock again", overdue{Interval: facts.Interval{From: s.T, To: facts.After(s.T, time.Duration(bare))}, by: bare - instant, clock: true})
 		}
 	case s.PTTL > longest(asked, first)+f.Keys.Noise:
 		t.add(TooLong, s, fmt.Sprintf("a TTL of %v, although %v was asked for", facts.Millis(s.PTTL), facts.Millis(asked)))
 	case granted == nil || s.PTTL >= asked-off:
 	case f.Waited(s, granted), t.lengthenedBeforeGrant(s, granted):
-	case s.Made() && s.PTTL < asked-off:
+	case isFirst && s.PTTL < asked-off:
 		t.add(TooShort, s, fmt.Sprintf("a TTL of %v, although %v was asked for: the lease ends before its time", facts.Millis(s.PTTL), facts.Millis(asked)), f.sentLate(s))
-	case !s.Made() && known && first > 0 && s.PTTL < min(first, asked)-off && !t.expiresOnRelease(s, granted):
+	case !isFirst && known && first > 0 && s.PTTL < min(first, asked)-off && !t.expiresOnRelease(s, granted):
 		t.add(Shrinks, s, fmt.Sprintf("a TTL of %v, although it was granted with %v: a renewal made the lease shorter", facts.Millis(s.PTTL), facts.Millis(first)), f.sentLate(s))
 	}
 }

@@ -11,7 +11,8 @@ import (
 // has its own entry.
 var (
 	causalOrder = []string{
-		Assumptions, Conduct, Independence, Ownership, TTL, Validity, Renewal, leakedRenewer, phantomGrant, Answers, Continuity, LossNotice, Lease,
+		Assumptions, Conduct, Independence, Ownership, missingExpiry, TTL, Validity, Renewal, leakedRenewer,
+		phantomGrant, Answers, Continuity, LossNotice, Lease,
 		Exclusion, Fencing, Updates, Linearizability, Orphans, failingRelease,
 		endlessCall, Liveness, Deadline, Order, Load, "leaks", Coverage,
 	}
@@ -21,6 +22,7 @@ var (
 		Independence:   causalOrder[3:],
 		Ownership:      append([]string{Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
 		TTL:            append([]string{Ownership, Validity, Renewal, Answers, Continuity, LossNotice, Lease, Orphans, Liveness}, harm...),
+		missingExpiry:  {Ownership, Linearizability, Orphans, Liveness},
 		Validity:       harm,
 		Renewal:        append([]string{Continuity, LossNotice, Lease}, harm...),
 		Answers:        append([]string{Continuity, Orphans, Liveness}, harm...),
@@ -36,6 +38,9 @@ var (
 		leakedRenewer:  {Answers, LossNotice, Orphans, Liveness},
 	}
 )
+
+// missingExpiry is a key without a TTL. It can keep the lock taken, as keptKey does, but it ends no lease.
+const missingExpiry, keptKey = TTL + ": no-ttl", Answers + ": no-but-kept"
 
 // leakedRenewer is a renewer that was never stopped: it keeps the keys of ended leases alive.
 const leakedRenewer = Load + ": after-release"
@@ -60,7 +65,7 @@ func LeadsTo(a, b string) bool {
 	if b == phantomGrant { // same causes as any other violation of its check
 		b = Lease
 	}
-	if b == failingRelease && LeadsTo(a, Answers) {
+	if b == failingRelease && LeadsTo(a, Answers) || a == missingExpiry && b == keptKey {
 		return true
 	}
 	return slices.Contains(consequences[causalKey(a)], causalKey(b))

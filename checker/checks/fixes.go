@@ -38,6 +38,8 @@ const (
 		"one's key refuses it. Take a key that has this acquisition's token for a grant."
 	FixAskAtExpiry = "Let a waiter ask again when the key's expiry is due: a dead holder sends no " +
 		"wake-up."
+	FixAskAfterSubscribing = "Let a waiter ask again once it has subscribed: a release between the refusal and " +
+		"the subscription wakes nobody."
 	FixFasterRuns  = "That also makes these runs much faster."
 	FixPassContext = "Pass the caller's context to every request and wait; go-redis honors it only " +
 		"with ContextTimeoutEnabled."

@@ -151,6 +151,10 @@ func (c *Case) rateCause(cause Cause) rating {
 	}
 	f := of(cause)
 	f.extent = c.extent(cause)
+	if cause.hiddenBy != nil {
+		f.former = new(of(cause.hiddenBy.former()))
+		return f
+	}
 	if cause.whole == nil && cause.Found.FormerTitle == "" {
 		return f
 	}

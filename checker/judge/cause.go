@@ -30,9 +30,12 @@ type Cause struct {
 	result checker.Result
 	// whole is set if [Cause.byStep] has split this cause off from another.
 	whole *Cause
+	// hiddenBy is the key without an expiry under which older baselines know this cause.
+	hiddenBy *Cause
 }
 
-// part is a check's result, narrowed to the violations of one severity and exemption.
+// part is a check's result, narrowed to the violations of one severity and exemption. A key without an expiry is a
+// part of its own, because the command that sets the expiry afterwards may have another bug.
 type part struct {
 	checker.Result
 	severity checks.Severity
@@ -49,7 +52,9 @@ func split(results []checker.Result) []part {
 		for _, v := range r.Violations {
 			severity := SeverityOf(r.Name, v)
 			i := slices.IndexFunc(parts[start:], func(p part) bool {
-				return p.severity == severity && p.Violations[0].Exemption == v.Exemption
+				first := p.Violations[0]
+				isAlike := (first.Kind == checker.NoTTL) == (v.Kind == checker.NoTTL)
+				return p.severity == severity && first.Exemption == v.Exemption && isAlike
 			})
 			if i < 0 {
 				i, parts = len(parts)-start, append(parts, part{r, severity})
@@ -108,11 +113,27 @@ func Causes(r Run) []Cause {
 		all = append(all, newCause(p))
 	}
 	slices.SortStableFunc(all, func(a, b Cause) int { return a.Severity().Compare(b.Severity()) })
+	noteHidden(all)
 	if r.Error == "" && len(r.Leaks) > 0 && (len(all) == 0 || all[0].Severity() != checks.Bug) {
 		all = slices.Insert(all, 0, Cause{Check: LeakCheck, Kind: LeakKind, Found: checker.Found{Kind: LeakKind,
 			Summary: "a goroutine of the lock is still running although every lease was released and every lock with a Close method was closed."}})
 	}
 	return all
+}
+
+// noteHidden marks the causes that were once listed as a part or an effect of a key without an expiry.
+func noteHidden(all []Cause) {
+	i := slices.IndexFunc(all, func(c Cause) bool { return c.Kind == checker.NoTTL })
+	if i < 0 {
+		return
+	}
+	bare := all[i]
+	for n, c := range all {
+		wasEffect := c.Check != checks.Ownership && checks.LeadsTo(checks.TTL, c.Name()) && !ByServers(c.Found)
+		if n != i && (c.Check == checks.TTL || wasEffect) {
+			all[n].hiddenBy = &bare
+		}
+	}
 }
 
 func newCause(p part) Cause {

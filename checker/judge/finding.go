@@ -50,6 +50,9 @@ const SearchPrefix = "explore: "
 // DirectedSuffix ends the scenario name of a finding of a directed plan.
 const DirectedSuffix = " (directed)"
 
+// BesideKnownSuffix takes its place if the plan also shows a bug that another plan has found.
+const BesideKnownSuffix = ", beside another bug" + DirectedSuffix
+
 // SearchName is the scenario name of the case that stands for a whole fault search.
 const SearchName = "explore"
 

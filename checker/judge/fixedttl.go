@@ -58,8 +58,10 @@ func undeclaredFixedTTL(h *history.History, results []checker.Result) string {
 	if i < 0 || len(results[i].Violations) == 0 {
 		return ""
 	}
+	// With Until the holder knows a shorter lease, and is judged by it. A key without an expiry is a bug at any TTL.
+	isJudgedIfShort := h.Header.Has(impl.AbilityUntil) || results[i].Kind == checker.NoTTL
 	for _, v := range results[i].Violations {
-		tooShort := v.Kind == checker.TooShort && !h.Header.Has(impl.AbilityUntil) // with Until the holder knows the shorter lease, and is judged by it
+		tooShort := v.Kind == checker.TooShort && !isJudgedIfShort
 		if v.Kind != checker.TooLong && !tooShort || !setsFirstExpiry(h.Events, v.Ops[0]) {
 			continue
 		}

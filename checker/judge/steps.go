@@ -149,7 +149,7 @@ func (c Cause) byStep() []Cause {
 	first, rest := c, c.result
 	first.result.Violations, rest.Violations, rest.Kind = own, others, others[0].Kind
 	next := newCause(part{rest, checks.Bug})
-	next.whole = cmp.Or(c.whole, &c)
+	next.whole, next.hiddenBy = cmp.Or(c.whole, &c), c.hiddenBy
 	return append([]Cause{first}, next.byStep()...)
 }
 
@@ -163,7 +163,8 @@ func (c Cause) former() Cause {
 
 // IsLike reports whether two causes have one title and severity, and may be at the same step.
 func (c Cause) IsLike(o Cause) bool {
-	return c.Severity() == o.Severity() && c.Title() == o.Title() && !areApart(StepsOf(c.Found), StepsOf(o.Found))
+	isApart := areApart(StepsOf(c.Found), StepsOf(o.Found)) || subscribesLate(c.Found) != subscribesLate(o.Found)
+	return c.Severity() == o.Severity() && c.Title() == o.Title() && !isApart
 }
 
 // IsLike reports whether two defects of one lock have one title, and may be at the same step.
@@ -171,7 +172,9 @@ func (d *Defect) IsLike(o Defect) bool {
 	return d.Lock == o.Lock && d.Title == o.Title && !d.isApart(&o)
 }
 
-func (d *Defect) isApart(o *Defect) bool { return d.Check == o.Check && areApart(d.Steps, o.Steps) }
+func (d *Defect) isApart(o *Defect) bool {
+	return d.Check == o.Check && areApart(d.Steps, o.Steps) || subscribesLate(d.Violation) != subscribesLate(o.Violation)
+}
 
 func (f Finding) isApart(o Finding) bool {
 	return f.Check == o.Check && areApart(f.Defect.Steps, o.Defect.Steps)
@@ -180,10 +183,13 @@ func (f Finding) isApart(o Finding) bool {
 // TitleOf returns the title of a defect, with its step if another defect has the same title.
 func (r *Report) TitleOf(d Defect) string {
 	isNamesake := func(o Defect) bool { return o.Lock == d.Lock && o.Title == d.Title && d.isApart(&o) }
-	if slices.ContainsFunc(r.Defects, isNamesake) {
-		return WithSteps(d.Title, d.Steps)
+	switch {
+	case !slices.ContainsFunc(r.Defects, isNamesake):
+		return d.Title
+	case subscribesLate(d.Violation):
+		return d.Title + " (after a late subscription)"
 	}
-	return d.Title
+	return WithSteps(d.Title, d.Steps)
 }
 
 // WithSteps returns a title followed by the steps, if there are any.

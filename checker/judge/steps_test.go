@@ -199,3 +199,22 @@ func TestSkewIsBlamedOnlyIfTheDefectNeedsAFault(t *testing.T) {
 		}
 	}
 }
+
+func TestAKeyWithoutExpiryHidesNoOtherBug(t *testing.T) {
+	const bare = "ttl no-ttl"
+	for beside, want := range map[string]int{
+		"ttl too-short": 2, "exclusion broken": 2, "answers yes-but-gone": 2, "liveness no-grant": 1,
+	} {
+		alone, both := atSteps(bare+" at acquire"), runOf("s", bare, beside)
+		both.Triggers = alone.Triggers
+		both.Checks[0].Violations[0].Steps = []string{stepAcquire}
+		r := strictGate(storedBaseline(t, alone), both)
+		if len(r.Defects) != want || (r.ExitCode == ExitExpected) != (want == 1) {
+			t.Errorf("beside %s: exit code %d, %+v", beside, r.ExitCode, r.Defects)
+		}
+		older := []Finding{entry("s", checks.TTL, checker.NoTTL, "")}
+		if r := strictGate(older, both); r.ExitCode != ExitExpected {
+			t.Errorf("beside %s, an older baseline no longer accepts %+v", beside, r.Defects)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
@@ -79,3 +80,43 @@ func (v violation) sleeps(a *facts.Acquisition) (all []facts.Interval) {
 	}
 	return all
 }
+
+// noteLateSubscription adds the cause and the advice to the wait of a client that has subscribed too late:
+//
+//	1.0  c2 is refused
+//	1.1  c1 releases the lock, and notifies nobody
+//	1.3  c2 subscribes, and does not ask again
+func (v violation) noteLateSubscription() {
+	waiter := v.acquisition(checker.RoleVictim)
+	if v.Kind != checker.NoGrant || v.Severity == checks.Limit || waiter == nil {
+		return
+	}
+	wait, times := v.Wait(), v.Subscriptions[waiter.Client]
+	first, _ := slices.BinarySearch(times, waiter.Invoked)
+	if first == len(times) || times[first] > wait.To {
+		return
+	}
+	subscribed := times[first]
+	before, after := facts.SplitAt(v.Keys.Of(waiter.Client, waiter.InvokeIndex, len(v.History.Events)), subscribed)
+	asksAgain := len(after) > 0 && after[0].T < (wait.From+wait.To)/2
+	if len(before) == 0 || asksAgain {
+		return
+	}
+	refusal := before[len(before)-1]
+	_, later := facts.Split(v.Keys.ByPlace[refusal.Place], refusal.Index)
+	meanwhile, _ := facts.SplitAt(later, subscribed)
+	isRelease := func(s *facts.Touch) bool { return s.OnlyRemoved() && s.Client != "" && s.Client != waiter.Client }
+	i := slices.IndexFunc(meanwhile, isRelease)
+	if i < 0 {
+		return
+	}
+	release := meanwhile[i]
+	v.Fix = checks.FixAskAfterSubscribing
+	v.Ops = append(slices.Clone(v.Ops), refusal.Index, release.Index)
+	v.Summary += fmt.Sprintf(" %s subscribed at %s, after the release at %s, and slept without asking again.",
+		waiter.Client, v.At(subscribed), v.At(release.T))
+}
+
+// subscribesLate reports whether [violation.noteLateSubscription] has found the cause of a wait. It is a defect of its
+// own, although its title is that of every other wait.
+func subscribesLate(v checker.Found) bool { return v.Fix == checks.FixAskAfterSubscribing }

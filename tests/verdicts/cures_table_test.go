@@ -175,6 +175,13 @@ var acquireCures = []cure{
 	},
 	{finding: "liveness: no-grant", fix: checks.FixAskAtExpiry, entry: "lock/waits a thousand times too long"},
 	{
+		finding: "liveness: no-grant", fix: checks.FixAskAfterSubscribing, flaw: flawed.SubscribesLate,
+		design: flawed.Design{Poll: 40 * time.Second, Subscribes: true},
+		scenario: "clients: 2\nlength: 0.12ttl\nfinal: {wait: 0.75ttl}\n" +
+			"workload: {hold: 0.11ttl, stagger: 0.1ttl, think: 20ttl, acquire-timeout: 10ttl}\n" +
+			"nemesis: [{when: {command: SET, client: c2, nth: 1}, pause: {client: c2}, for: 0.03ttl}]\n",
+	},
+	{
 		finding: "liveness: shut-out", flaw: flawed.StaysBusy,
 		scenario: briefly + "workload: {think: 0.3ttl}\n" + errorAt("acquire", "0.01ttl"),
 	},

@@ -4,6 +4,7 @@ package verdicts
 
 import (
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -78,6 +79,39 @@ func TestASearchJudgesAPollingIntervalByItsOwnTTL(t *testing.T) {
 		}
 		if len(bugs) > 0 != wantsBug || found.Played < 20 {
 			t.Errorf("with a TTL of %v, %d runs show %q", ttl, found.Played, bugs)
+		}
+	}
+}
+
+func TestALateSubscriptionIsAFindingOfItsOwn(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a worker
+	for _, c := range []struct {
+		name                string
+		poll                time.Duration
+		flaw                flawed.Flaw
+		wantLate, wantOther int
+	}{
+		{"beside a waiter that sleeps through an expiry", time.Minute, flawed.SubscribesLate, 1, 1},
+		{"with a sleep of only one TTL", 10 * time.Second, flawed.SubscribesLate, 1, 0},
+		{"only the sleep through an expiry", time.Minute, flawed.None, 0, 1},
+	} {
+		lock := flawed.Design{Poll: c.poll, Subscribes: true}.Spec(c.flaw)
+		search := explore.Exploration{
+			Executor: confirmingExecutor(lock), Lock: lock.Name, Seed: 1, Auto: true, PerClass: 1,
+		}
+		found, err := search.Run(t.Context())
+		must(t, err)
+		var late, other []string
+		report := found.Report()
+		for _, d := range report.Defects {
+			if d.Fix == checks.FixAskAfterSubscribing {
+				late = append(late, report.TitleOf(d))
+			} else if d.Severity == checks.Bug {
+				other = append(other, report.TitleOf(d))
+			}
+		}
+		if len(late) != c.wantLate || len(other) != c.wantOther || slices.Equal(late, other) {
+			t.Errorf("%s: a late subscription is reported as %q, and other bugs as %q", c.name, late, other)
 		}
 	}
 }

@@ -31,14 +31,14 @@ func Migrate(schema string, entries []judge.Finding) {
 
 // NewerRuns returns the runs that a baseline with the given schema could not know, even if it has no entry. When v1 was
 // written, no run gave a quorum lock several threads, or cut off a release or a waiter on another store than Redis.
-// And no fault hit a single request to such a store.
+// No fault hit a single request to such a store. And a directed plan did not count if it also showed a known bug.
 func NewerRuns(schema string) []judge.NewerRuns {
 	if schema != Schema {
 		return nil
 	}
 	all := []judge.NewerRuns{
 		{Scenario: "quorum-threads"}, {Scenario: "thread of a quorum lock"},
-		{Scenario: judge.ReleaseCutOffScenario}, {Scenario: "waiter-cut-off"},
+		{Scenario: judge.ReleaseCutOffScenario}, {Scenario: "waiter-cut-off"}, {Scenario: judge.BesideKnownSuffix},
 	}
 	for _, store := range []cluster.Topology{cluster.Etcd, cluster.Postgres} {
 		for _, plan := range []string{

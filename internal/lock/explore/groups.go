@@ -78,6 +78,8 @@ func (g Group) Unheard() bool {
 type assessment struct {
 	judge.Assessment
 	run judge.Run
+	// isBesideKnown is set if a directed plan shows a new bug beside a known one.
+	isBesideKnown bool
 }
 
 // sorter puts runs into groups.
@@ -114,12 +116,20 @@ func (s *sorter) assess(p plan, r judge.Run) assessment {
 		MayRefuse: p.refusable || p.mayNotGrant, Reconfigures: p.configuration != "",
 		Drawn: p.drawn, Directed: p.directed, Usual: s.usual,
 	}
-	return assessment{of.Assess(r), r}
+	got := assessment{Assessment: of.Assess(r), run: r}
+	if p.directed {
+		hasKnown, hasNew := s.compareBugs(r)
+		got.isBesideKnown = hasKnown && hasNew
+	}
+	return got
 }
 
 // causeOf returns the faults and their injection points. It omits the points for an excused run,
 // since they do not matter to data loss, and for pairs, which would give many duplicate groups.
 func causeOf(p plan, got assessment) string {
+	if got.isBesideKnown {
+		return strings.TrimSuffix(p.cause(), judge.DirectedSuffix) + judge.BesideKnownSuffix
+	}
 	if p.drawn || !got.Excused && !p.paired() {
 		return p.cause()
 	}
@@ -167,15 +177,25 @@ func (s *sorter) group(p plan, got assessment) Group {
 	return g
 }
 
-// repeats reports whether a drawn or directed plan shows a bug that is already known. Its other violations
-// may be effects of that bug.
+// repeats reports whether a drawn or directed plan shows a bug that is already known, and adds nothing to it. Among the
+// random faults of a drawn plan, any other violation may be an effect of that bug.
 func (s *sorter) repeats(p plan, got assessment) bool {
-	if !p.drawn && !p.directed || p.directed && s.showsNewPlace(got.run) || p.showsBlindDelete(got.run) {
+	if !p.drawn && !p.directed {
 		return false
 	}
-	return slices.ContainsFunc(judge.Causes(got.run), func(c judge.Cause) bool {
-		return c.Severity() == checks.Bug && s.bugs[c.Name()]
-	})
+	hasKnown, hasNew := s.compareBugs(got.run)
+	addsSomething := p.directed && (hasNew || s.showsNewPlace(got.run))
+	return hasKnown && !addsSomething
+}
+
+// compareBugs reports whether a run has a cause that is a known bug, and one that is a new bug.
+func (s *sorter) compareBugs(r judge.Run) (hasKnown, hasNew bool) {
+	for _, c := range judge.Causes(r) {
+		if c.Severity() == checks.Bug {
+			hasKnown, hasNew = hasKnown || s.bugs[c.Name()], hasNew || !s.bugs[c.Name()]
+		}
+	}
+	return hasKnown, hasNew
 }
 
 // showsNewPlace reports whether a run shows only defects that others have shown, but one of them in another call or

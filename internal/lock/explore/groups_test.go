@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker"
+	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/judge"
+	"github.com/holdfast-io/holdfast/checker/judge/baselinev1"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/internal/engine/blame"
 	"github.com/holdfast-io/holdfast/internal/engine/pool"
@@ -269,6 +271,52 @@ func TestADirectedPlanAddsAnotherCallOfAKnownBug(t *testing.T) {
 		s.add(p, s.assess(p, run))
 		if len(s.groups) != c.want {
 			t.Errorf("after a wrong answer of %s there are %d groups, want %d", c.call, len(s.groups), c.want)
+		}
+	}
+}
+
+func TestAKnownBugHidesOnlyItsEffectsInADirectedPlan(t *testing.T) {
+	const known = "validity no-drift"
+	for _, c := range []struct {
+		beside           string
+		isDrawn, isAdded bool
+	}{
+		{"answers yes-after-error", false, true},
+		{"exclusion broken", false, false},
+		{"answers yes-after-error", true, false},
+	} {
+		s, calm := newSorter(), planWith(fault{kind: judge.NoFault})
+		first := s.assess(calm, violating(known))
+		s.add(calm, first)
+		s.recordUsual(first)
+		p := planWith(fault{kind: "a plan" + judge.DirectedSuffix})
+		p.directed, p.drawn = !c.isDrawn, c.isDrawn
+		s.add(p, s.assess(p, violating(known, c.beside)))
+		groups := s.sorted()
+		i := slices.IndexFunc(groups, func(g Group) bool { return g.Check != checks.Validity })
+		if i >= 0 != c.isAdded {
+			t.Errorf("%+v: the groups are %+v", c, groups)
+		}
+		names := func(n judge.NewerRuns) bool { return strings.Contains(groups[i].Cause, n.Scenario) }
+		if i >= 0 && !slices.ContainsFunc(baselinev1.NewerRuns(baselinev1.Schema), names) {
+			t.Errorf("%q fails an unchanged lock with a baseline of v1", groups[i].Cause)
+		}
+	}
+}
+
+func TestAPlanWhoseFaultIsNeverTriggeredIsNotTested(t *testing.T) {
+	for untriggered, wantGaps := range []int{0, 1} {
+		x := &searcher{sorter: newSorter(), findings: &Findings{}}
+		p := planWith(fault{kind: "slow reply", at: point{struck: "Txn", cmd: "Txn", nth: 1, client: "c2", node: "n1"}})
+		p.class = "slow reply"
+		figures := map[string]float64{checker.FigureUnstruck: float64(untriggered)}
+		x.take(p, judge.Run{Checks: []checker.Result{
+			{Name: checks.Exclusion, Applies: true, Verdict: checker.Pass},
+			{Name: checks.Coverage, Applies: true, Verdict: checker.Pass, Figures: figures},
+		}})
+		gaps := x.Cases(x.findings, nil)[0].Omitted
+		if len(gaps) != wantGaps || wantGaps > 0 && !strings.Contains(gaps[0], p.describe()) {
+			t.Errorf("with %d untriggered faults, the gaps are %q", untriggered, gaps)
 		}
 	}
 }

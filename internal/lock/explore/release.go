@@ -8,7 +8,6 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
-	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
@@ -88,15 +87,8 @@ func (x *searcher) lateDelete() []plan {
 		name:    "whose " + x.plainDelete + " arrives while another has the lock",
 		arrange: func(c triedCall) { c.delayIntoRivalsHold(x.plainDelete) },
 	}, "")
-	p.triesCall, p.delaysDelete = false, true // it is no further state of the call
+	p.triesCall = false // it is no further state of the call
 	return []plan{p}
-}
-
-// showsBlindDelete reports whether that plan's command has deleted the rival's key. No other bug of the run can be
-// the reason, so one that is in every run, such as a key without an expiry, must not hide it.
-func (p plan) showsBlindDelete(r judge.Run) bool {
-	isForeignDelete := func(c judge.Cause) bool { return c.Kind == checker.ForeignDelete }
-	return p.delaysDelete && slices.ContainsFunc(judge.Causes(r), isForeignDelete)
 }
 
 // renewalsInRelease lets a renewal reach the node just after the release, where it finds no key.

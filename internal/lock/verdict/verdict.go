@@ -54,7 +54,9 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 	case res.History != nil && res.History.Header.Void != "":
 		run.HistorySHA256, run.Ops = res.History.SHA256(), CountOps(res.History)
 	case res.History != nil:
-		run = judge.Check(run, res.History, SetupOf(c.Scenario, c.Lock))
+		setup := SetupOf(c.Scenario, c.Lock)
+		setup.Subscriptions = res.Subscriptions
+		run = judge.Check(run, res.History, setup)
 		run.HistorySHA256 = res.History.SHA256()
 		run.Ops = CountOps(res.History)
 		run.Errors = reports.Errors(res.History, run.Checks)

@@ -71,6 +71,9 @@ func (n *node) subscribe(peer *replyWriter, args []string, _ bool) {
 			s.hasState.Store(true)
 			s.listened.Store(true)
 			n.world.subscribed.Store(true)
+			if report := n.world.cfg.OnSubscribe; report != nil {
+				report(s.client)
+			}
 		}
 		n.confirm(peer, name, &channel)
 	}

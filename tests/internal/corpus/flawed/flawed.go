@@ -42,6 +42,8 @@ const (
 	CountExpires
 	// KeyWithoutName uses a key that does not contain the lock's name.
 	KeyWithoutName
+	// SubscribesLate waits for a message without asking again after it has subscribed.
+	SubscribesLate
 	// StaysWithPrimary asks the sentinels for the primary only once.
 	StaysWithPrimary
 )
@@ -95,6 +97,8 @@ type Design struct {
 	Until, Silent bool
 	// Poll, if positive, makes an acquire wait, and is the time between its attempts.
 	Poll time.Duration
+	// Subscribes makes a waiter subscribe after its first refusal, so that a release ends its time between attempts.
+	Subscribes bool
 	// Resends lets the client library repeat a request, and Retries makes an acquire try again after an error.
 	Resends, Retries bool
 	// Recreates makes an extend or a renewal set a key that is gone.

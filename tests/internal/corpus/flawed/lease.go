@@ -179,6 +179,8 @@ func (h *lease) Release(ctx context.Context) error {
 func (h *lease) drop() request {
 	source, keys, rest := ifMine+deleteKey, h.keys[:1], time.Until(h.start.Add(h.MinHold))
 	switch {
+	case h.Subscribes:
+		source = ifMine + `redis.call("PUBLISH", KEYS[1], "free") ` + deleteKey
 	case h.flaw == ConditionMatchesAny:
 		return func(ctx context.Context, node redis.UniversalClient) (int64, error) {
 			return node.Do(ctx, "DELEX", h.keys[0], "IFNE", "").Int64()
