@@ -67,6 +67,15 @@ func TestALostReplyShowsALockThatMistakesItsOwnWrite(t *testing.T) {
 	}
 }
 
+func TestFaultsHitTheRequestsOfAWaiterOnEtcd(t *testing.T) {
+	needs.LongOnly(t, "each run copies three servers")
+	lock, _ := catalogue.Find("etcd") // the search fails without it
+	keep := func(p plan) bool { return isSubscription(p.faults[0].at) }
+	if f := searchOnStore(t, lock, Exploration{keep: keep}); f.Unstruck > 0 {
+		t.Errorf("these faults were never triggered: %q", f.missed)
+	}
+}
+
 func hitsRequest(s nemesis.Step) bool {
 	return slices.Contains(s.Fault.Needs(), cluster.CanStrike) || slices.Contains(s.Fault.Needs(), cluster.CanLoseReply)
 }
