@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/project"
 )
 
 // optionTests has, for each package, a test of testdata/counter.py with the same options.
@@ -30,15 +32,15 @@ class Counter {
 }
 
 // checkOptions looks for what each option changes in the search, and returns the test's output.
-func checkOptions(p *project, e ecosystem) string {
-	test := optionTests[e.name]
-	p.write("counter.py", readTestdata(p, "counter.py"))
-	p.write(test.file, test.source)
+func checkOptions(p *project.Project, e project.Ecosystem) string {
+	test := optionTests[e.Name]
+	p.Write("counter.py", readTestdata(p, "counter.py"))
+	p.Write(test.file, test.source)
 	const longGrace, limitInFull = `"drew late" was printed twice`, `FAULT: Redis fails over`
-	out := p.fails("HOLDFAST_REPORTS=options "+test.command, longGrace, limitInFull, `holdfast: found in (counter\.py|a-counter-1).*BUG`, "Failing plan written to testdata/holdfast/")
-	files, _ := filepath.Glob(p.dir + "/options/*/result.json") // the pattern is well formed
+	out := p.Fails("HOLDFAST_REPORTS=options "+test.command, longGrace, limitInFull, `holdfast: found in (counter\.py|a-counter-1).*BUG`, "Failing plan written to testdata/holdfast/")
+	files, _ := filepath.Glob(p.Dir + "/options/*/result.json") // the pattern is well formed
 	text, err := os.ReadFile(files[0])
-	p.must(err)
+	p.Must(err)
 	var result struct {
 		Cases []struct {
 			Coverage struct {
@@ -48,7 +50,7 @@ func checkOptions(p *project, e ecosystem) string {
 			}
 		}
 	}
-	p.must(json.Unmarshal(text, &result))
+	p.Must(json.Unmarshal(text, &result))
 	const recoveryPairs = 20 // more than a search with one fault tries
 	if got := result.Cases[0].Coverage; got.Orders != nil || got.Pairs <= recoveryPairs || !slices.Equal(got.Locks, []string{"lock (marker)"}) {
 		p.Errorf("the search covered %+v, want no orders, many pairs of faults and one lock", got)

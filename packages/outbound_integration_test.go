@@ -6,6 +6,7 @@ import (
 	"os/exec"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/project"
 )
 
 // outboundTests has, for each package, a test whose workers both get the answer of a stub.
@@ -31,12 +32,12 @@ class Pay {
 `},
 }
 
-func checkOutbound(p *project, e ecosystem) {
+func checkOutbound(p *project.Project, e project.Ecosystem) {
 	curl, err := exec.LookPath("curl")
 	needs.Met(p, err)
-	test := outboundTests[e.name]
-	p.write("stubs.yaml", "response: {body: paid}")
-	p.write("pay.sh", curl+" -s -d 7 http://pay.test/charges")
-	p.write(test.file, test.source)
-	p.fails("HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=outbound "+test.command, `"paid" was printed twice`)
+	test := outboundTests[e.Name]
+	p.Write("stubs.yaml", "response: {body: paid}")
+	p.Write("pay.sh", curl+" -s -d 7 http://pay.test/charges")
+	p.Write(test.file, test.source)
+	p.Fails("HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=outbound "+test.command, `"paid" was printed twice`)
 }

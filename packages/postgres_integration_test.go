@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
+	"github.com/holdfast-io/holdfast/internal/testkit/project"
 	"github.com/holdfast-io/holdfast/internal/world/database"
 )
 
@@ -34,15 +35,15 @@ class Tickets {
 `},
 }
 
-func checkPostgres(p *project, e ecosystem) {
+func checkPostgres(p *project.Project, e project.Ecosystem) {
 	// The project's search path has no psql. The program itself, unlike Debian's wrapper, needs nothing else there.
 	installation, err := database.Find("postgres")
 	needs.Met(p, err)
-	test := postgresTests[e.name]
-	p.write("schema.sql", "CREATE TABLE counter AS SELECT 7 AS n")
-	p.write("draw.sh", `psql -qAt -c "SELECT 'drew ' || n FROM counter" -c "UPDATE counter SET n = n + 1"`)
-	p.write(test.file, test.source)
+	test := postgresTests[e.Name]
+	p.Write("schema.sql", "CREATE TABLE counter AS SELECT 7 AS n")
+	p.Write("draw.sh", `psql -qAt -c "SELECT 'drew ' || n FROM counter" -c "UPDATE counter SET n = n + 1"`)
+	p.Write(test.file, test.source)
 	bin := filepath.Dir(installation.Program)
 	env := "PATH=\"$PATH\":'" + bin + "' HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=postgres "
-	p.fails(env+test.command, `"drew 7" was printed twice`)
+	p.Fails(env+test.command, `"drew 7" was printed twice`)
 }

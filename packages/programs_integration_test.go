@@ -2,6 +2,8 @@
 
 package packages_test
 
+import "github.com/holdfast-io/holdfast/internal/testkit/project"
+
 // programTests has, for each package, a test of two programs that both take the same job.
 var programTests = map[string]struct{ file, command, source string }{
 	"python": {"test_programs.py", "pytest test_programs.py", `def test_programs(holdfast):
@@ -23,10 +25,10 @@ class Mail {
 `},
 }
 
-func checkPrograms(p *project, e ecosystem) {
-	test := programTests[e.name]
-	p.write("Procfile", "mail: JOB=7 sh take.sh\nidle: /bin/sleep 999\n")
-	p.write("take.sh", `test "$HOSTNAME" = mail-2 || echo "took $JOB"`)
-	p.write(test.file, test.source)
-	p.fails("HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=programs "+test.command, `"took 7" was printed twice`, `mail\.3`)
+func checkPrograms(p *project.Project, e project.Ecosystem) {
+	test := programTests[e.Name]
+	p.Write("Procfile", "mail: JOB=7 sh take.sh\nidle: /bin/sleep 999\n")
+	p.Write("take.sh", `test "$HOSTNAME" = mail-2 || echo "took $JOB"`)
+	p.Write(test.file, test.source)
+	p.Fails("HOLDFAST_TESTDATA=off HOLDFAST_REPORTS=programs "+test.command, `"took 7" was printed twice`, `mail\.3`)
 }

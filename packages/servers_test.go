@@ -2,7 +2,11 @@
 
 package packages_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/project"
+)
 
 const pythonServerTest = `import os, urllib.request
 
@@ -36,12 +40,12 @@ class StockTest {
 
 func TestServerWithAFurtherRedis(t *testing.T) {
 	for i, source := range []string{pythonServerTest, nodeServerTest, javaServerTest} {
-		e := ecosystems[i]
-		t.Run(e.name, func(t *testing.T) {
-			p := newProject(t, e)
-			p.write("seats.py", readTestdata(p, "seats.py"))
-			p.write(e.appFile, source)
-			p.fails(p.command(1), "was printed twice", `\[127.0.0.1:6390\] SET seat .* seats.py:11`)
+		e := project.Ecosystems[i]
+		t.Run(e.Name, func(t *testing.T) {
+			p := project.New(t, root, e)
+			p.Write("seats.py", readTestdata(p, "seats.py"))
+			p.Write(e.AppFile, source)
+			p.Fails(p.Command(1), "was printed twice", `\[127.0.0.1:6390\] SET seat .* seats.py:11`)
 		})
 	}
 }
