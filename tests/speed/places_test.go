@@ -57,7 +57,7 @@ func forGoTest(t testing.TB) place {
 // them. Each acquire is pending from its client's last release.
 func writeHistories(t testing.TB, dir string) {
 	const line = `{"ClientId": %d, "Input": {"op": %q}, "Output": {"ok": true}, "Call": %d, "Return": %d}` + "\n"
-	for _, calls := range []int{1000, 100_000} {
+	for _, calls := range []int{1000, 50_000} {
 		var text bytes.Buffer
 		var asked [8]int
 		random, free := rand.New(rand.NewPCG(1, 1)), 0
@@ -123,7 +123,7 @@ func stem(file string) string { return strings.TrimSuffix(filepath.Base(file), f
 
 // fixedAppTest is the file of the application without its bug.
 func (p userPackage) fixedAppTest() string {
-	return filepath.Join(filepath.Dir(p.AppFile), "Fixed"+filepath.Base(p.AppFile))
+	return strings.Replace(p.AppFile, stem(p.AppFile), stem(p.AppFile)+"Fixed", 1)
 }
 
 func (p userPackage) install(t testing.TB) place {

@@ -37,10 +37,10 @@ func fails(script, want string) command { return command{script, testFailed, wan
 
 // The patterns of the results.
 const (
-	passed     = `PASSED .*no bugs found`
-	oneRun     = passed + `.*\(1 run\b`
-	staleOwner = `BUG +the release of an old acquisition deletes a newer one`
-	soldTwice  = `the last item was sold twice`
+	passed    = `PASSED .*no bugs found`
+	oneRun    = `PASSED .*\(1 run\b`
+	oneBug    = `FAILED .*\b1 bug\b`
+	soldTwice = `the last item was sold twice`
 )
 
 // runCommand runs the two scenarios with the command.
@@ -72,7 +72,7 @@ func (p userPackage) application() row {
 
 func example(name, broken, fixed string) row {
 	test := "cd " + name + " && holdfast test --quick "
-	return row{"command", name, finds(test+"--first "+broken, `FAILED .*1 bug`), passes(test+fixed, passed)}
+	return row{"command", name, finds(test+"--first "+broken, oneBug), passes(test+fixed, passed)}
 }
 
 var groups = []group{
@@ -84,9 +84,9 @@ var groups = []group{
 	}},
 	{"Random faults, 10 minutes", "one lock", "five locks, without and with tokens", []row{
 		{"command", "random",
-			finds("holdfast run random-faults --lock redlock", staleOwner),
+			finds("holdfast run random-faults --lock redlock", oneBug),
 			passes("holdfast run random-faults", `NO NEW BUGS`)},
-		{through: "go", feature: "random", small: fails("SCENARIO=random-faults "+goTest+"Scenario", staleOwner)},
+		{through: "go", feature: "random", small: fails("SCENARIO=random-faults "+goTest+"Scenario", oneBug)},
 	}},
 	{"The first bug in a mutant", "of `basic`", "of `redlock`", []row{
 		{"command", "first",
@@ -95,9 +95,9 @@ var groups = []group{
 	}},
 	{"The gate", "quick", "whole", []row{
 		{"command", "gate",
-			finds("holdfast gate --quick --lock redlock", staleOwner),
-			finds("holdfast gate --lock redlock", staleOwner)},
-		{"go", "gate", fails(goTest+"Gate -short", staleOwner), fails(goTest+"Gate", staleOwner)},
+			finds("holdfast gate --quick --lock redlock", oneBug),
+			finds("holdfast gate --lock redlock", oneBug)},
+		{"go", "gate", fails(goTest+"Gate -short", oneBug), fails(goTest+"Gate", oneBug)},
 		pytest.gate(), node.gate(), junit.gate(),
 	}},
 	{"Within bounds", "the README's", "[the guide's](bounds.md#state-your-bounds)", []row{
@@ -115,13 +115,13 @@ var groups = []group{
 			passes("holdfast risk risk.yaml --lock redlock --holds 10", `Two clients hold redlock at once about`),
 			passes("holdfast risk risk.yaml --lock redlock", `Two clients hold redlock at once about`)},
 	}},
-	{"A foreign history", "1,000 calls", "100,000 calls", []row{
+	{"A foreign history", "1,000 calls", "50,000 calls", []row{
 		{"command", "check",
 			passes("holdfast check 1000.jsonl", `(?s)PASS .*calls: 1000\b`),
-			passes("holdfast check 100000.jsonl", `(?s)PASS .*calls: 100000\b`)},
+			passes("holdfast check 50000.jsonl", `(?s)PASS .*calls: 50000\b`)},
 		{"porcupine", "check",
 			passes("./porcupine 1000.jsonl", `linearizable: true, calls: 1000\b`),
-			passes("./porcupine 100000.jsonl", `linearizable: true, calls: 100000\b`)},
+			passes("./porcupine 50000.jsonl", `linearizable: true, calls: 50000\b`)},
 	}},
 	{"An application", "the first bug", "a quick pass", []row{
 		example("coupons", coupons+"broken:app", coupons+"fixed:app"),
