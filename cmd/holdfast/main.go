@@ -6,6 +6,11 @@ import (
 	"github.com/holdfast-io/holdfast/cli"
 	"github.com/holdfast-io/holdfast/cli/builtin"
 	"github.com/holdfast-io/holdfast/cli/servers"
+	"github.com/holdfast-io/holdfast/cmd/holdfast/internal/startup"
 )
 
-func main() { cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main() }
+func main() {
+	program := cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}
+	startup.End()
+	program.Main()
+}
