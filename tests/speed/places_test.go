@@ -74,16 +74,14 @@ func writeHistories(t testing.TB, dir string) {
 	}
 }
 
-// userPackage is the package of a language. Its lock is the library's that new-adapter calls, and its application is
-// the example of docs/packages.md.
+// userPackage is the package of a language, with the lock and the application of docs/packages.md.
 type userPackage struct {
 	project.Ecosystem
 	name string
-	// setup writes the adapter, and installs its library.
-	setup string
-	// gateTest is the test that new-adapter writes, and scenarioTest a copy with the edit oneScenario.
-	gateTest, scenarioTest string
-	oneScenario            [2]string
+	// newAdapter writes libraryTest, which tests a lock library, and installs that library.
+	newAdapter, libraryTest string
+	// oneScenario replaces the text that the edit Narrow replaces, and makes the lock's test run SCENARIO.
+	oneScenario string
 	// first is an edit that ends the application's test at its first bug.
 	first [2]string
 	// compile prepares the tests, and command runs the test in a file.
@@ -94,25 +92,25 @@ type userPackage struct {
 var (
 	pytest = userPackage{
 		Ecosystem: project.Ecosystems[0], name: "pytest",
-		setup:    "holdfast new-adapter python orders",
-		gateTest: "test_orders_holdfast.py", scenarioTest: "test_scenario.py",
-		oneScenario: [2]string{"baseline=", `scenarios=[__import__("os").environ["SCENARIO"]], baseline=`},
+		newAdapter:  "holdfast new-adapter python orders",
+		libraryTest: "test_orders_holdfast.py",
+		oneScenario: `(Orders, scenarios=[__import__("os").environ["SCENARIO"]])`,
 		first:       [2]string{"setup=seed", "first=True, setup=seed"},
 		command:     func(file string) string { return "pytest " + file },
 	}
 	node = userPackage{
 		Ecosystem: project.Ecosystems[1], name: "node",
-		setup:    "npx --no holdfast new-adapter node orders && npm install redlock@4",
-		gateTest: "orders_holdfast.test.cjs", scenarioTest: "scenario.test.cjs",
-		oneScenario: [2]string{"baseline:", "scenarios: [process.env.SCENARIO], baseline:"},
+		newAdapter:  "npx --no holdfast new-adapter node orders && npm install redlock@4",
+		libraryTest: "orders_holdfast.test.cjs",
+		oneScenario: "\n}, { scenarios: [process.env.SCENARIO] })\n",
 		first:       [2]string{"worker: order,", "first: true, worker: order,"},
 		command:     func(file string) string { return "node --test " + file },
 	}
 	junit = userPackage{
 		Ecosystem: project.Ecosystems[2], name: "junit",
-		setup:    "java -jar holdfast-*.jar new-adapter java orders",
-		gateTest: "src/test/java/OrdersHoldfastTest.java", scenarioTest: "src/test/java/ScenarioTest.java",
-		oneScenario: [2]string{".baseline(", `.scenarios(System.getenv("SCENARIO")).baseline(`},
+		newAdapter:  "java -jar holdfast-*.jar new-adapter java orders",
+		libraryTest: "OrdersHoldfastTest.java",
+		oneScenario: `(Orders.class, new LockOptions().scenarios(System.getenv("SCENARIO")))`,
 		first:       [2]string{"::order)", "::order).first()"},
 		compile:     "mvn -q dependency:copy-dependencies test-compile",
 		command:     func(file string) string { return "mvn -q test -Dtest=" + stem(file) },
@@ -121,38 +119,39 @@ var (
 
 func stem(file string) string { return strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)) }
 
-// fixedAppTest is the file of the application without its bug.
-func (p userPackage) fixedAppTest() string {
-	return strings.Replace(p.AppFile, stem(p.AppFile), stem(p.AppFile)+"Fixed", 1)
+// variant returns the name of an edited copy of a test's file.
+func variant(file, suffix string) string {
+	return strings.Replace(file, stem(file), stem(file)+suffix, 1)
 }
 
 func (p userPackage) install(t testing.TB) place {
 	user := project.New(t, root, p.Ecosystem)
 	if p.Name == "java" {
-		addJedis(user, p.setup)
+		addJedis(user, p.newAdapter)
 	} else {
-		user.Passes(p.setup)
+		user.Passes(p.newAdapter)
 	}
-	// A Java class has the name of its file.
-	duplicate := func(from, to string) {
-		user.Write(to, strings.ReplaceAll(user.Read(from), stem(from), stem(to)))
+	duplicate := func(file, suffix string) string {
+		copied := variant(file, suffix)
+		user.Write(copied, strings.ReplaceAll(user.Read(file), stem(file), stem(copied))) // Java's class has that name
+		return copied
 	}
-	duplicate(p.gateTest, p.scenarioTest)
-	user.Replace(p.scenarioTest, p.oneScenario[0], p.oneScenario[1])
+	user.CopyExample(p.LockFile)
+	user.Fix(p.LockFile, 0)
+	user.Replace(duplicate(p.LockFile, "Scenario"), p.Narrow[0], p.oneScenario)
 	user.CopyExample(p.AppFile)
 	user.Replace(p.AppFile, p.first[0], p.first[1])
-	duplicate(p.AppFile, p.fixedAppTest())
-	user.Fix(p.fixedAppTest(), 1)
+	user.Fix(duplicate(p.AppFile, "Fixed"), 1)
 	user.Passes(p.compile)
 	return place{user.Dir, slices.Concat(user.Env, settings)}
 }
 
-// addJedis runs the setup without the manual's pom.xml, and adds the application's client to the one that it writes.
-func addJedis(user *project.Project, setup string) {
+// addJedis runs new-adapter without the manual's pom.xml, and adds the manual's client to the one that it writes.
+func addJedis(user *project.Project, newAdapter string) {
 	lines := strings.Split(user.Read("pom.xml"), "\n")
 	jedis := lines[slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "jedis") })]
 	user.Must(os.Remove(filepath.Join(user.Dir, "pom.xml")))
-	user.Passes(setup)
+	user.Passes(newAdapter)
 	user.Replace("pom.xml", "</dependencies>", jedis+"</dependencies>")
 }
 

@@ -57,17 +57,22 @@ func runTest(through, test string) row {
 		passes("SCENARIO=kleppmann-gc-pause "+test, oneRun), passes(`SCENARIO="$INPUTS/busy.yaml" `+test, oneRun)}
 }
 
-func (p userPackage) run() row { return runTest(p.name, p.command(p.scenarioTest)) }
+func (p userPackage) run() row { return runTest(p.name, p.command(variant(p.LockFile, "Scenario"))) }
 
 func (p userPackage) gate() row {
-	test := p.command(p.gateTest)
+	test := p.command(p.LockFile)
 	return row{p.name, "gate", passes("HOLDFAST_QUICK=1 "+test, passed), passes(test, passed)}
+}
+
+// library has no whole suite, which would take longer than the rest of the table.
+func (p userPackage) library() row {
+	return row{through: p.name, feature: "library", small: passes("HOLDFAST_QUICK=1 "+p.command(p.libraryTest), passed)}
 }
 
 func (p userPackage) application() row {
 	return row{p.name, "application",
 		fails("HOLDFAST_QUICK=1 "+p.command(p.AppFile), soldTwice),
-		passes("HOLDFAST_QUICK=1 "+p.command(p.fixedAppTest()), passed)}
+		passes("HOLDFAST_QUICK=1 "+p.command(variant(p.AppFile, "Fixed")), passed)}
 }
 
 func example(name, broken, fixed string) row {
@@ -99,6 +104,7 @@ var groups = []group{
 			finds("holdfast gate --lock redlock", oneBug)},
 		{"go", "gate", fails(goTest+"Gate -short", oneBug), fails(goTest+"Gate", oneBug)},
 		pytest.gate(), node.gate(), junit.gate(),
+		pytest.library(), node.library(), junit.library(),
 	}},
 	{"Within bounds", "the README's", "[the guide's](bounds.md#state-your-bounds)", []row{
 		{"command", "within",

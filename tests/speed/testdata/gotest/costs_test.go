@@ -13,14 +13,20 @@ import (
 	"github.com/holdfast-io/holdfast/impl/redlock"
 )
 
+var lock = holdfast.Config{New: redlock.New, SilentRelease: true}
+
 func TestScenario(t *testing.T) {
-	holdfast.TestWith(t, holdfast.Config{New: redlock.New, Scenarios: []string{os.Getenv("SCENARIO")}, Seeds: 1})
+	config := lock
+	config.Scenarios, config.Seeds = []string{os.Getenv("SCENARIO")}, 1
+	holdfast.TestWith(t, config)
 }
 
-func TestGate(t *testing.T) { holdfast.TestWith(t, holdfast.Config{New: redlock.New}) }
+func TestGate(t *testing.T) { holdfast.TestWith(t, lock) }
 
 func TestWithin(t *testing.T) {
-	holdfast.ExploreWith(t, holdfast.Config{New: redlock.New, Within: os.Getenv("BOUNDS")})
+	config := lock
+	config.Within = os.Getenv("BOUNDS")
+	holdfast.ExploreWith(t, config)
 }
 
 func TestBrokenShop(t *testing.T) { holdfast.Check(t, shop(true)) }
