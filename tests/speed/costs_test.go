@@ -33,7 +33,7 @@ func BenchmarkCosts(b *testing.B) {
 			for _, r := range rows[through] {
 				parent.Run(r.feature, func(b *testing.B) {
 					if where.dir == "" {
-						where = places[through](lasting{b, parent})
+						where = prepare(lasting{b, parent}, rows[through][0])
 					}
 					for b.Loop() {
 						cells := figures{where.cell(b, r, r.small), where.cell(b, r, r.large)}
@@ -45,6 +45,15 @@ func BenchmarkCosts(b *testing.B) {
 			}
 		})
 	}
+}
+
+// prepare returns the place of a row, in which its small command has run once. A first command takes longer.
+func prepare(t testing.TB, first row) place {
+	where := places[first.through](t)
+	if first.through != realTime {
+		t.Log("not counted:", seconds(where.run(t, first.small).CPU))
+	}
+	return where
 }
 
 // lasting is a benchmark whose files last as long as its parent.

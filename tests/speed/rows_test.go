@@ -103,6 +103,7 @@ var groups = []group{
 			finds("holdfast gate --quick --lock redlock", oneBug),
 			finds("holdfast gate --lock redlock", oneBug)},
 		{"go", "gate", fails(goTest+"Gate -short", oneBug), fails(goTest+"Gate", oneBug)},
+		{through: "go", feature: "processes", small: fails("HOLDFAST_PROCESSES=1 "+goTest+"Gate -short", oneBug)},
 		pytest.gate(), node.gate(), junit.gate(),
 		pytest.library(), node.library(), junit.library(),
 	}},
