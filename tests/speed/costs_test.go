@@ -47,7 +47,8 @@ func BenchmarkCosts(b *testing.B) {
 	}
 }
 
-// prepare returns the place of a row, in which its small command has run once. A first command takes longer.
+// prepare returns the place of a row, in which its small command has run once. That run may compile the
+// preload library.
 func prepare(t testing.TB, first row) place {
 	where := places[first.through](t)
 	if first.through != realTime {

@@ -65,8 +65,9 @@ func (p userPackage) gate() row {
 }
 
 // library has no whole suite, which would take longer than the rest of the table.
-func (p userPackage) library() row {
-	return row{through: p.name, feature: "library", small: passes("HOLDFAST_QUICK=1 "+p.command(p.libraryTest), passed)}
+func (p userPackage) library(code int, want string) row {
+	quick := command{"HOLDFAST_QUICK=1 " + p.command(p.libraryTest), code, want}
+	return row{through: p.name, feature: "library", small: quick}
 }
 
 func (p userPackage) application() row {
@@ -105,7 +106,8 @@ var groups = []group{
 		{"go", "gate", fails(goTest+"Gate -short", oneBug), fails(goTest+"Gate", oneBug)},
 		{through: "go", feature: "processes", small: fails("HOLDFAST_PROCESSES=1 "+goTest+"Gate -short", oneBug)},
 		pytest.gate(), node.gate(), junit.gate(),
-		pytest.library(), node.library(), junit.library(),
+		pytest.library(judge.ExitExpected, passed), node.library(judge.ExitExpected, passed),
+		junit.library(testFailed, oneBug), // after a lost reply, Redisson counts a hold too many
 	}},
 	{"Within bounds", "the README's", "[the guide's](bounds.md#state-your-bounds)", []row{
 		{"command", "within",
