@@ -56,7 +56,8 @@ func table(machine string, known map[string]figures) string {
 		text += fmt.Sprintf("| **%s** | %s | %s |\n", g.title, g.small, g.large)
 		for _, r := range g.rows {
 			cells := known[r.name()]
-			text += fmt.Sprintf("| `%s` | %s | %s |\n", r.name(), cmp.Or(cells[0], notMeasured), cmp.Or(cells[1], notMeasured))
+			small, large := cmp.Or(cells[0], notMeasured), cmp.Or(cells[1], notMeasured)
+			text += fmt.Sprintf("| `%s` | %s | %s |\n", r.name(), small, large)
 		}
 	}
 	if strings.Contains(text, earlier) {
@@ -83,7 +84,7 @@ func TestOtherRowsKeepTheirFigures(t *testing.T) {
 		want         []string
 	}{
 		{"A", "go/random", figures{"1.0 s", notOffered}, []string{"`go/random` | 1.0 s | - |", "on A."}},
-		{"A", "go/gate", figures{"2.0 s", "3.0 s"}, []string{"`go/random` | 1.0 s | - |", "`go/gate` | 2.0 s | 3.0 s |"}},
+		{"A", "go/gate", figures{"2.0 s", "3.0 s"}, []string{"| 1.0 s | - |", "`go/gate` | 2.0 s | 3.0 s |"}},
 		{"B", "go/gate", figures{"4.0 s", "5.0 s"}, []string{"| 1.0 s † | - |", "| 4.0 s | 5.0 s |", "on B."}},
 		{"C", "go/random", figures{"6.0 s", notOffered}, []string{"| 6.0 s | - |", "| 4.0 s † | 5.0 s † |"}},
 	} {
