@@ -31,12 +31,14 @@ type resultDir struct {
 	shared string
 	// command is the command line without its flags for output.
 	command string
+	// hasRuns is set if the command stores its runs in shared, where no other command reaches them.
+	hasRuns bool
 }
 
 // outputFlags do not change what a command finds.
 var outputFlags = []string{
 	"out", "output", "format", "quiet", "verbose", "report", "html", "png", "availability",
-	"junit", "code-quality", "summary", "annotations", "run-id", "update-baseline",
+	"junit", "code-quality", "summary", "annotations", "run-id",
 }
 
 // commandLine returns the verb, the arguments and the sorted flags of a command, without --shard and [outputFlags].
@@ -104,7 +106,8 @@ func (n resultName) in(out string) resultDir {
 	d.path = d.shared
 	if n.shard != "" {
 		d.path = filepath.Join(d.shared, "shard-"+unsafeInPath.ReplaceAllString(n.shard, "-of-"))
-		d.command += " --shard " + n.shard
+		verb, rest, _ := strings.Cut(n.line, " ") // the rest may end with the user's command
+		d.command = strings.TrimSpace(fmt.Sprintf("%s %s --shard %s %s", reports.Program(), verb, n.shard, rest))
 	}
 	return d
 }

@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
+	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/history"
@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/reports/page"
+	"github.com/holdfast-io/holdfast/reports/soak"
 )
 
 // printer prints a result as text.
@@ -25,12 +26,11 @@ type printer func(io.Writer, reports.TextOptions) error
 type newResult struct {
 	reports.Outline
 	runs []judge.Run
-	// print prints what the page repeats of the terminal. If it is nil, write writes the page. Without either, the
-	// result has no page.
-	print printer
+	// write writes the page, if there is one. page is its name, unless that is the usual one.
 	write func(io.Writer) error
-	// page is the name of the page, unless that is the usual one.
-	page string
+	page  string
+	// copies has the names of the reports that were copied for its pages.
+	copies []string
 }
 
 // save stores a result, and returns the path of its page or "".
@@ -38,15 +38,7 @@ func (d resultDir) save(r newResult) (string, error) {
 	if d.path == "" {
 		return "", nil
 	}
-	if r.print != nil {
-		var output strings.Builder
-		if err := r.print(&output, textOptions(&output)); err != nil {
-			return "", err
-		}
-		index := page.Result{Outline: r.Outline, Command: d.command, Output: output.String(), Runs: r.runs}
-		r.write = func(w io.Writer) error { return index.Write(w, d.path) }
-	}
-	stored, path := archive.Result{Command: d.command, Outline: r.Outline}, ""
+	stored, path := archive.Result{Command: d.command, Outline: r.Outline, Reports: r.copies}, ""
 	if r.write != nil {
 		stored.Page = cmp.Or(r.page, archive.IndexFile)
 		path = filepath.Join(d.path, stored.Page)
@@ -55,6 +47,17 @@ func (d resultDir) save(r newResult) (string, error) {
 		}
 	}
 	return path, archive.SaveResult(d.path, stored, r.runs)
+}
+
+// index returns a function that writes the usual page of a result.
+func (d resultDir) index(outline reports.Outline, linked []judge.Run, text printer) func(io.Writer) error {
+	return func(w io.Writer) error {
+		var output strings.Builder
+		if err := text(&output, textOptions(&output)); err != nil {
+			return err
+		}
+		return page.Result{Outline: outline, Command: d.command, Output: output.String(), Runs: linked}.Write(w, d.path)
+	}
 }
 
 // printReportLine prints the path of a result's page, if it has one and the format is for people.
@@ -69,39 +72,57 @@ func printReportLine(w io.Writer, format, path string) error {
 // saveRuns stores the result of runs that are only compared with their scenarios.
 func (s *selection) saveRuns(ctx context.Context, all []judge.Run, tally judge.Tally, text printer) (string, error) {
 	tally.Void = ctx.Err() != nil
-	return s.saveOutline(reports.OutlineOfRuns(all, tally.ExitCode()), all, text)
+	outline := reports.OutlineOfRuns(all, tally.ExitCode())
+	if tally.Void {
+		outline.Word, outline.Verdict = "INTERRUPTED", checker.Error
+	}
+	return s.saveOutline(outline, all, text)
 }
 
 func (s *selection) saveOutline(outline reports.Outline, all []judge.Run, text printer) (string, error) {
-	if s.pages == string(runs.PagesNever) {
-		text = nil
+	r := newResult{Outline: outline, runs: all}
+	if !s.storesPages() {
+		return s.result.save(r)
 	}
-	return s.result.save(newResult{Outline: outline, runs: all, print: text})
+	own := ownReports{dir: s.result}
+	linked, err := own.ofAll(all)
+	if err != nil {
+		return "", err
+	}
+	r.write, r.copies = s.result.index(outline, linked, text), own.copies
+	return s.result.save(r)
 }
 
-// saveReport stores the result of a gate or a search, with a page for each finding.
+func (s *selection) storesPages() bool {
+	return s.result.path != "" && s.pages != string(runs.PagesNever)
+}
+
+// saveReport stores the result of a gate, a search or random runs, with a page for each finding.
 func (d resultDir) saveReport(ctx context.Context, report *judge.Report, h *histories) (string, error) {
 	if d.path == "" {
 		return "", nil
 	}
-	outline := reports.NewGate(report).Outline()
-	if err := d.saveFindings(ctx, report, &outline, h); err != nil {
+	own := ownReports{dir: d}
+	linked, err := own.ofCases(report)
+	if err != nil {
 		return "", err
 	}
-	return d.save(newResult{Outline: outline, runs: runsOf(report), print: reports.NewGate(report).Text})
+	r := newResult{Outline: reports.NewGate(report).Outline(), runs: runsOf(report), copies: own.copies}
+	if err := d.saveFindings(ctx, linked, &r.Outline, h); err != nil {
+		return "", err
+	}
+	r.write = d.index(r.Outline, runsOf(linked), reports.NewGate(report).Text)
+	if report.Mode == judge.ModeRandom {
+		r.write = func(w io.Writer) error { return page.WriteLongRun(w, soak.Summarize(linked), d.path) }
+	}
+	return d.save(r)
 }
 
 // saveFindings writes a page for each finding of a report, and links the report's outline to them.
 func (d resultDir) saveFindings(ctx context.Context, report *judge.Report, o *reports.Outline, h *histories) error {
 	defer h.close()
 	for i, heading := range o.Each() {
-		write := func(w io.Writer) error { // a later search may replace the page of an application's finding
-			text, err := os.ReadFile(heading.Defect.Timeline)
-			if err == nil {
-				_, err = w.Write(text)
-			}
-			return err
-		}
+		write := copyOf(heading.Defect.Timeline) // a later search may replace the page of an application's finding
 		if heading.Defect.Timeline == "" {
 			c := report.Case(*heading.Defect)
 			finding := page.Finding{Heading: *heading, Result: archive.IndexFile}

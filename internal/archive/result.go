@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -31,6 +32,8 @@ type Result struct {
 	// Page is the name of the result's page, or "" if it has none.
 	Page string   `json:"page,omitempty"`
 	Runs []RunRef `json:"runs,omitempty"`
+	// Reports has the names of the copies of their reports, which the pages link to.
+	Reports []string `json:"reports,omitempty"`
 }
 
 // RunRef identifies a stored run. Commands that execute the same job share its directory, so the hash of the history
@@ -45,10 +48,11 @@ type RunRef struct {
 func SaveResult(dir string, r Result, runs []judge.Run) error {
 	r.Schema = ResultSchema
 	for _, run := range runs {
-		if run.History == "" {
+		file := cmp.Or(run.History, run.Report) // a run that has failed early has no history
+		if file == "" {
 			continue
 		}
-		rel, err := filepath.Rel(dir, filepath.Dir(run.History))
+		rel, err := filepath.Rel(dir, filepath.Dir(file))
 		if err != nil {
 			return fmt.Errorf("save the result: %w", err)
 		}
@@ -78,7 +82,7 @@ func ReadResult(open func(string, int, os.FileMode) (*os.File, error), path stri
 
 // Pages returns the names of the pages in the directory of the result.
 func (r Result) Pages() (names []string) {
-	urls := []string{r.Page}
+	urls := append([]string{r.Page}, r.Reports...)
 	for _, h := range r.Each() {
 		urls = append(urls, h.Page)
 	}

@@ -41,9 +41,6 @@ type Result struct {
 	Runs   []judge.Run
 }
 
-// maxListedRuns is how many runs the page of a result links to.
-const maxListedRuns = 200
-
 // Write writes the page, which is to be saved in dir. It links to those runs that have a report.
 func (r Result) Write(w io.Writer, dir string) (err error) {
 	data := struct {
@@ -58,7 +55,7 @@ func (r Result) Write(w io.Writer, dir string) (err error) {
 		Summary: view.Summary{Label: r.Word, Class: classOf(r.Verdict), Title: r.Headline, Subject: "result"},
 	}
 	for _, run := range r.Runs {
-		if run.Report == "" || len(data.Runs) == maxListedRuns {
+		if run.Report == "" {
 			data.Unlisted++
 			continue
 		}

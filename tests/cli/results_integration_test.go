@@ -117,3 +117,26 @@ func TestEveryCommandKeepsItsResult(t *testing.T) {
 		}
 	}
 }
+
+// Two scenario files with one name share the directory of their run, but each result keeps the report of its own.
+func TestAResultKeepsTheReportsOfItsRuns(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	var pages []string
+	for _, about := range []string{"first", "second"} {
+		file := filepath.Join(about, "mine.yaml")
+		put(t, filepath.Join(dir, file), "name: mine\nabout: The "+about+" scenario.\nclients: 2\nlength: 1ttl\n")
+		r := execute(t, testBinary, dir, []string{ownVariable + "=" + wholeProgram},
+			[]string{"run", file, "--lock", "basic,reference"})
+		stored, at := storedResult(t, dir, r)
+		page := read(t, filepath.Join(at, stored.Page))
+		link := regexp.MustCompile(`<a href="([^"]+)">mine / basic`).FindStringSubmatch(page)
+		if link == nil {
+			t.Fatalf("the page of %s links to no run", file)
+		}
+		pages = append(pages, filepath.Join(at, link[1]))
+	}
+	if !strings.Contains(read(t, pages[0]), "The first scenario") {
+		t.Errorf("%s is the report of another command", pages[0])
+	}
+}

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/reports"
-	"github.com/holdfast-io/holdfast/reports/view"
+	"github.com/holdfast-io/holdfast/reports/page"
 )
 
 // The depths of directories below the root.
@@ -93,11 +93,11 @@ type resultRow struct {
 
 func (s *server) resultRow(r result) resultRow {
 	row := resultRow{result: r, When: r.At.UTC().Format(time.DateTime)}
-	link := func(page string) string {
-		if page == "" {
+	link := func(url string) string {
+		if url == "" {
 			return ""
 		}
-		file, fragment, hasFragment := strings.Cut(page, "#")
+		file, fragment, hasFragment := strings.Cut(url, "#")
 		if hasFragment {
 			fragment = "#" + fragment
 		}
@@ -153,6 +153,6 @@ func (s *server) resultPage(w http.ResponseWriter, r result, name string) {
 		return
 	}
 	defer f.Close()
-	setPageHeaders(w, view.Policy)
+	setPageHeaders(w, page.Policy())
 	_ = s.copyWithLinks(w, f) // the client may have disconnected
 }
