@@ -74,7 +74,7 @@ type resultName struct {
 }
 
 // resultNameOf returns the name for a command about a subject: the lock or the scenario that the command line names.
-// format is its plain command line, with a verb for the subject.
+// format is the plain command line, with %s in place of the subject.
 func resultNameOf(cmd *cobra.Command, kind, subject, format string) resultName {
 	name := resultName{
 		line: commandLine(cmd), dir: filepath.Join(kind, unsafeInName(infile.BaseName(subject))),
@@ -95,13 +95,17 @@ func unsafeInName(name string) string {
 }
 
 // in returns the directory under out.
-func (n resultName) in(out string) resultDir {
+func (n resultName) in(out string, deps *dependencies) resultDir {
 	if out == "" {
 		return resultDir{}
 	}
 	d := resultDir{shared: filepath.Join(out, n.dir), command: reports.Program() + " " + n.line}
-	if n.line != n.plain {
-		d.shared = filepath.Join(d.shared, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(n.line))))
+	identity := n.line
+	if deps.own != nil { // each such program has locks of its own
+		identity = d.command
+	}
+	if identity != n.plain {
+		d.shared = filepath.Join(d.shared, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(identity))))
 	}
 	d.path = d.shared
 	if n.shard != "" {
