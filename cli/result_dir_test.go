@@ -22,7 +22,7 @@ func TestOnlyTheSameCommandHasTheSameResult(t *testing.T) {
 	seen := map[string]bool{}
 	for _, dir := range []string{
 		plain, quick, dirOf(usual, "--lock=old/a.yaml"), dirOf(usual, "--lock=a.yaml", "--shard=1/2"),
-		dirOf(usual, "--lock=a.yaml", "--update-baseline"), dirOf(&dependencies{own: &ownLocks{}}, "--lock=a.yaml"),
+		dirOf(usual, "--lock=a.yaml", "--update-baseline"), dirOf(&dependencies{own: &ownSet{}}, "--lock=a.yaml"),
 	} {
 		if seen[dir] {
 			t.Errorf("two commands have the directory %s", dir)
