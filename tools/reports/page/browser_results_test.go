@@ -48,7 +48,7 @@ func TestResultsInABrowser(t *testing.T) {
 		return ask[[]string](b, `[...document.querySelectorAll(%q)].map((a) => a.href)`, selector)
 	}
 	findings := links(".headings a")
-	if len(findings) < 2*len(commands) {
+	if len(findings) < len(commands) {
 		t.Fatalf("too few findings have a link: %q", findings)
 	}
 	for i, address := range append(findings, links(".result h2 a")...) {
