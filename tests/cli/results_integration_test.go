@@ -42,7 +42,7 @@ func checkFindings(t *testing.T, stored archive.Result, dir, terminal string) {
 		t.Errorf("%s: %+v is not the outline of\n%s", stored.Command, stored.Outline, terminal)
 	}
 	for _, h := range stored.Findings {
-		title, _, _ := strings.Cut(h.Title, " (") // the terminal has more in the parentheses
+		title, _, _ := strings.Cut(h.Title, " (")                   // the terminal has more in the parentheses
 		if h.Severity != "" && !strings.Contains(terminal, title) { // a harm has no title there
 			t.Errorf("%s: the terminal lacks %q", stored.Command, title)
 		}
