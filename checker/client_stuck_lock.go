@@ -63,7 +63,7 @@ func (w *lockDemand) starvedClient(gap facts.Interval, left []facts.Interval, bo
 				answering := f.answering(client, asked)
 				if asked.To-asked.From-kept > bound && answering >= f.Quorum() {
 					although := "nothing kept " + client + " from its nodes"
-					if n := f.History.Header.Nodes; answering < n {
+					if n := f.voters(); answering < n {
 						although = fmt.Sprintf("%d of %d nodes answered", answering, n)
 					}
 					return w.noGrantViolation(row, asked.To, bound, although), true
@@ -89,7 +89,16 @@ func (f evidence) answering(client string, in facts.Interval) int {
 			away[node] = true
 		}
 	}
-	return f.History.Header.Nodes - len(away)
+	return f.voters() - len(away)
+}
+
+// voters returns the number of nodes on which a lock can get a vote. A lock without a quorum uses only one of
+// several independent nodes, so the others cannot stand in for that one.
+func (f evidence) voters() int {
+	if f.Quorum() == 1 && f.History.Header.Topology == "independent" {
+		return 1
+	}
+	return f.History.Header.Nodes
 }
 
 // affectedNodes returns the nodes whose communication with a client a fault impairs.
@@ -163,7 +172,7 @@ func (w *lockDemand) leftKeys() []facts.Interval {
 	if f.OneCounts() {
 		return facts.Deep(left, 1)
 	}
-	return facts.Deep(left, f.History.Header.Nodes-f.Quorum()+1)
+	return facts.Deep(left, f.voters()-f.Quorum()+1)
 }
 
 // callsAt returns the intervals of a client's calls on the lock that no fault kept from a node.
