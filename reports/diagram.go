@@ -23,6 +23,7 @@ type timelineDiagram struct {
 	holds    []*facts.Acquisition
 	overlaps []Overlap
 	faults   []facts.Fault
+	fates    map[int]facts.Fate
 	badges   map[string]rune
 	// terse omits the length of the run from the header.
 	terse bool
@@ -49,6 +50,7 @@ func drawTimeline(p *timelineDiagram, results []checker.Result, width int, colou
 	h := gathered.History
 	gutter := gutterOf(h, width)
 	p.h, p.holds, p.faults, p.badges = h, holdsOf(gathered), gathered.Faults, map[string]rune{}
+	p.fates = gathered.Fates()
 	p.frame = newFrame(gathered, results, width-gutter-2)
 	p.findOverlaps(results)
 	clients, leftClients := p.chooseClients()
@@ -72,6 +74,7 @@ func drawTimeline(p *timelineDiagram, results []checker.Result, width int, colou
 	note(leftLanes, "client lane")
 	note(leftNodes, "key")
 	note(leftFaults, "fault")
+	note(p.undrawnLosses(clientLanes), "lost write")
 
 	colors := colorizer{on: colour}
 	out := wrap(p.header(), width, "")
@@ -82,6 +85,19 @@ func drawTimeline(p *timelineDiagram, results []checker.Result, width int, colou
 	}
 	out = append(out, notes...)
 	return append(out, p.legend(clientLanes, keys, width)...)
+}
+
+// undrawnLosses counts the lost writes that lie outside the frame, or share a column with another mark.
+func (p *timelineDiagram) undrawnLosses(clientLanes []*lane) (n int) {
+	for _, fate := range p.fates {
+		if fate == facts.LostWrite {
+			n++
+		}
+	}
+	for _, l := range clientLanes {
+		n -= strings.Count(string(l.cells), "*")
+	}
+	return n
 }
 
 // maxDrawnTime is the latest instant that is drawn, about a year.

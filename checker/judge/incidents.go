@@ -159,24 +159,24 @@ func (r *Run) shorten(all []checker.Found) []checker.Found {
 	if len(all) <= checker.MaxReported {
 		return all
 	}
-	groups, sizes := make([]group, len(all)), map[group]int{}
+	groups, distinct := make([]group, len(all)), map[group]bool{}
 	for i := range all {
 		groups[i] = r.groupOf(&all[i])
 		groups[i].steps = string(StepsOf(all[i]))
-		sizes[groups[i]]++
+		distinct[groups[i]] = true
 	}
-	share := max(1, checker.MaxReported/len(sizes))
+	share := max(1, checker.MaxReported/len(distinct))
 	var kept []checker.Found
-	listed := map[group]int{}
+	listed, last := map[group]int{}, map[group]int{}
 	for i, v := range all {
 		g := groups[i]
-		listed[g]++
-		if listed[g] == share {
-			v.Unlisted = sizes[g] - share
+		if listed[g] < share {
+			listed[g]++
+			last[g], kept = len(kept), append(kept, v)
+			continue
 		}
-		if listed[g] <= share {
-			kept = append(kept, v)
-		}
+		kept[last[g]].Unlisted++
+		kept[last[g]].LostWrites += v.LostWrites
 	}
 	return kept
 }

@@ -36,12 +36,6 @@ type Totals struct {
 	Causes map[string]CauseTotals `json:"causes,omitempty"`
 }
 
-// The figures of the check of updates.
-const (
-	FigureWrites = "writes"
-	FigureLost   = "lost"
-)
-
 // Audit counts runs by the verdict of one check. It has none if the check does not apply.
 type Audit struct {
 	Passed   int `json:"passed"`
@@ -53,7 +47,7 @@ type Audit struct {
 type CauseTotals struct {
 	Violations int `json:"violations"`
 	Runs       int `json:"runs"`
-	// LostUpdates and BackwardTokens are parts of Violations. A token that is issued twice counts as a backward one.
+	// LostUpdates counts lost writes. BackwardTokens is a part of Violations, and includes tokens that are issued twice.
 	LostUpdates    int `json:"lost_updates"`
 	BackwardTokens int `json:"backward_tokens"`
 }
@@ -92,7 +86,7 @@ func (t *Totals) addCheck(check checker.Result) {
 	case checks.Fencing:
 		t.Fencing = auditOf(check)
 	case checks.Updates:
-		for _, name := range []string{FigureWrites, FigureLost} {
+		for _, name := range []string{checker.FigureWrites, checker.FigureLost} {
 			t.Figures[name] = int(check.Figures[name])
 		}
 	case checks.Coverage:
@@ -159,8 +153,12 @@ func (t *Totals) HeldPercent() float64 {
 // Totals returns what the incidents of one run add to their cause.
 func (c Incidents) Totals() CauseTotals {
 	fencing := func(kind string) int { return c.ByName[checks.Name(checks.Fencing, kind)] }
+	lost := 0
+	for _, v := range c.Violations {
+		lost += v.LostWrites
+	}
 	return CauseTotals{
-		Violations: c.Count, Runs: 1, LostUpdates: c.ByName[checks.Name(checks.Updates, checker.LostUpdate)],
+		Violations: c.Count, Runs: 1, LostUpdates: lost,
 		BackwardTokens: fencing(checker.FenceNotMonotonic) + fencing(checker.FenceRepeated),
 	}
 }

@@ -120,3 +120,27 @@ func TestDrawnRunsRaiseNoFalseAlarm(t *testing.T) {
 		})
 	}
 }
+
+// The lost writes of all causes add up to those of the run, also if it lists only some of its violations.
+func TestEachLostWriteHasOneCause(t *testing.T) {
+	t.Parallel()
+	const slow = "{name: slow, about: Slow work., clients: 4, workload: {hold: 3.5ttl, retry: 0.5ttl}, length: 300ttl}"
+	jobs := append(drawnJobs(t, "basic", "", 30), archive.Job{Scenario: "slow.yaml", Inline: slow, Lock: "basic"})
+	mostUnlisted := 0
+	for _, j := range jobs {
+		run, _ := mustRun(t, j)
+		totals, byCause := judge.TotalsOf(run, 0), 0
+		for _, c := range judge.IncidentsOf(run) {
+			byCause += c.Totals().LostUpdates
+			for _, v := range c.Violations {
+				mostUnlisted = max(mostUnlisted, min(v.Unlisted, v.LostWrites))
+			}
+		}
+		if lost := totals.Figures[checker.FigureLost]; byCause != lost {
+			t.Errorf("%s: %d writes are lost, and the causes have %d", run.Repeat, lost, byCause)
+		}
+	}
+	if mostUnlisted == 0 {
+		t.Error("no run has unlisted lost updates")
+	}
+}

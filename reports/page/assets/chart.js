@@ -298,7 +298,7 @@ const Chart = (() => {
         ctx.font = "12px system-ui, sans-serif";
         if (l.kind === "storage" && room > 60) {
           const r = m.rows[d.i];
-          this.text("v" + (r[7] || 0) + (d.s.sign === "*" ? ", had read v" + (r[6] || 0) : ""), d.x + 11, y, room - 16, grave ? c.bad : c.muted);
+          this.text("v" + (r[7] || 0) + (d.s.sign === "O" ? ", had read v" + (r[6] || 0) : ""), d.x + 11, y, room - 16, grave ? c.bad : c.muted);
         }
       });
     }

@@ -190,9 +190,11 @@ const Logic = (() => {
   const SIGNS = [
     null,
     { sign: "r", rank: 1, says: "read" }, { sign: "e", rank: 2, says: "lease extended" },
-    { sign: "W", rank: 3, says: "write" }, { sign: "w", rank: 4, says: "write rejected" },
-    { sign: "a", rank: 5, says: "gave up without writing" }, { sign: "n", rank: 6, says: "notified of lease loss" },
-    { sign: "E", rank: 7, says: "extend failed" }, { sign: "X", rank: 8, says: "crashed" }, { sign: "*", rank: 9, says: "lost update" },
+    { sign: "W", rank: 3, says: "write" }, { sign: "R", rank: 4, says: "read rejected" },
+    { sign: "w", rank: 5, says: "write rejected" }, { sign: "a", rank: 6, says: "gave up without writing" },
+    { sign: "n", rank: 7, says: "notified of lease loss" }, { sign: "E", rank: 8, says: "extend failed" },
+    { sign: "X", rank: 9, says: "crashed" }, { sign: "O", rank: 10, says: "overwrite" },
+    { sign: "*", rank: 11, says: "lost write" },
   ];
   const grave = 4; // from this rank on a sign is bad news
 
@@ -203,15 +205,15 @@ const Logic = (() => {
     const r = m.rows[i];
     if (m.kind[i] === RESOURCE) {
       const f = str(m, r[5]);
-      if (f === "read") return 1;
+      if (f === "read") return r[9] === 1 ? 1 : 4;
       if (f !== "write") return 0;
-      if (r[9] !== 1) return 4;
-      return (r[6] || 0) !== (r[8] || 0) ? 9 : 3;
+      if (r[9] !== 1) return 5;
+      return [3, 10, 11][r[12] || 0]; // by its fate: kept, overwriting or lost
     }
     if (m.kind[i] !== OP) return 0;
     const f = str(m, r[4]), type = str(m, r[5]);
-    if (type === "note") return f === "lost" ? 6 : f === "abandon" ? 5 : f === "crash" ? 8 : 0;
-    return f !== "extend" || type === "invoke" ? 0 : type === "ok" ? 2 : 7;
+    if (type === "note") return f === "lost" ? 7 : f === "abandon" ? 6 : f === "crash" ? 9 : 0;
+    return f !== "extend" || type === "invoke" ? 0 : type === "ok" ? 2 : 8;
   }
 
   // fields are all that an event says, in words.
