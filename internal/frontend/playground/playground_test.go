@@ -2,10 +2,12 @@ package playground
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -69,7 +71,7 @@ func TestStories(t *testing.T) {
 func TestTheHeadlineHasTheWorstHarm(t *testing.T) {
 	c := Choices{Lock: "basic", TTL: 10, Pause: 15, Moment: BeforeWrite, Lost: true, Resource: "plain", Seed: 1}
 	a := asked(t, c)
-	if !strings.HasPrefix(a.Headline, "2 of 8 acknowledged writes") || !strings.Contains(a.Headline, "Two clients") {
+	if !strings.HasPrefix(a.Headline, "1 of 8 acknowledged writes") || !strings.Contains(a.Headline, "Two clients") {
 		t.Errorf("the headline is %q", a.Headline)
 	}
 	if len(a.Details) != 2 || !strings.Contains(a.Details[0], "outlived") || !strings.Contains(a.Details[1], "acquire") {
@@ -84,12 +86,33 @@ func TestAnAnswerClaimsOnlyWhatItsRunShows(t *testing.T) {
 	// The node loses c2's key while c1 is paused, so nobody becomes a second holder.
 	c := Choices{Lock: "redlock", TTL: 10, Pause: 15, Moment: BeforeYes, Forgets: true, Resource: "plain", Seed: 1}
 	a := asked(t, c)
-	if a.Class != "warning" || !strings.HasPrefix(a.Headline, "The lock never had two holders") {
-		t.Errorf("after a loss of data without harm the banner is %s: %q", a.Class, a.Headline)
+	if a.Class != "pass" {
+		t.Errorf("after a loss of data that no replay confirms, the banner is %s: %q", a.Class, a.Headline)
+	}
+	// The store refuses the read of the late holder, which then sends no write.
+	a = asked(t, Choices{Lock: "basic+fence", TTL: 10, Pause: 14, Moment: BeforeYes, Resource: "guarded", Seed: 1})
+	if strings.Contains(a.Headline, "write") || !strings.Contains(a.Picture, "REJECTED") {
+		t.Errorf("after a refused read the headline is %q, or the picture has no rejection", a.Headline)
 	}
 	a = asked(t, Choices{Lock: "redlock", TTL: 10, Jump: 1, Moment: BeforeWrite, Resource: "plain", Seed: 1})
 	if details := strings.Join(a.Details, " "); a.Class != "pass" || strings.Contains(details, "was enough") {
 		t.Errorf("after a harmless jump the banner is %s: %q", a.Class, details)
+	}
+}
+
+// The lanes mark each write that the headline counts, or say how many they omit.
+func TestTheLanesAccountForEveryLostWrite(t *testing.T) {
+	omitted := regexp.MustCompile(`\((\d+) more lost writes? not drawn\)`)
+	for pause, want := range map[float64]int{20: 1, 89: 27} {
+		a := asked(t, Choices{Lock: "basic", TTL: 10, Pause: pause, Moment: BeforeWrite, Resource: "plain", Seed: 1})
+		shown := strings.Count(a.Lanes, "*") - 1 // one is in the legend
+		if m := omitted.FindStringSubmatch(a.Lanes); m != nil {
+			n, _ := strconv.Atoi(m[1])
+			shown += n
+		}
+		if !strings.HasPrefix(a.Headline, fmt.Sprintf("%d of ", want)) || shown != want {
+			t.Errorf("a pause of %g s loses %d writes, but the lanes have %d: %s", pause, want, shown, a.Headline)
+		}
 	}
 }
 
