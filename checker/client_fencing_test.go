@@ -87,3 +87,21 @@ func TestFencing(t *testing.T) {
 		{name: "no token was handed out", want: Unknown, history: with(basicHistory(invoke(1, "c1", acquire, 1)), fenced)},
 	})
 }
+
+// After a reset, the tokens 1 and 2 are both repeated and backward, and the token 3 is only repeated.
+func TestAGrantWithABadTokenCountsOnce(t *testing.T) {
+	var events []history.Event
+	for i, token := range []uint64{1, 2, 3, 1, 2, 3, 4} {
+		at := float64(20 * (i + 1))
+		events = append(events, invoke(at, "c1", history.Acquire, i+1),
+			fence(ok(at+1, "c1", history.Acquire, i+1), token))
+	}
+	h := with(basicHistory(events...), func(h *history.Header) { h.Abilities = []string{"fence"} })
+	r, grants := fencing(gathered(h)), 0
+	for _, v := range r.Violations {
+		grants += v.Damage
+	}
+	if len(r.Violations) != 5 || grants != 3 {
+		t.Errorf("%d violations count %d grants, want 5 and 3", len(r.Violations), grants)
+	}
+}

@@ -176,7 +176,7 @@ func (r *Run) shorten(all []checker.Found) []checker.Found {
 			continue
 		}
 		kept[last[g]].Unlisted++
-		kept[last[g]].LostWrites += v.LostWrites
+		kept[last[g]].Damage += v.Damage
 	}
 	return kept
 }

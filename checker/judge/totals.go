@@ -47,7 +47,7 @@ type Audit struct {
 type CauseTotals struct {
 	Violations int `json:"violations"`
 	Runs       int `json:"runs"`
-	// LostUpdates counts lost writes. BackwardTokens is a part of Violations, and includes tokens that are issued twice.
+	// LostUpdates counts the lost writes, and BackwardTokens the grants whose token was not above all earlier ones.
 	LostUpdates    int `json:"lost_updates"`
 	BackwardTokens int `json:"backward_tokens"`
 }
@@ -152,15 +152,15 @@ func (t *Totals) HeldPercent() float64 {
 
 // Totals returns what the incidents of one run add to their cause.
 func (c Incidents) Totals() CauseTotals {
-	fencing := func(kind string) int { return c.ByName[checks.Name(checks.Fencing, kind)] }
-	lost := 0
+	t := CauseTotals{Violations: c.Count, Runs: 1}
 	for _, v := range c.Violations {
-		lost += v.LostWrites
+		if v.Kind == checker.LostUpdate {
+			t.LostUpdates += v.Damage
+		} else {
+			t.BackwardTokens += v.Damage
+		}
 	}
-	return CauseTotals{
-		Violations: c.Count, Runs: 1, LostUpdates: lost,
-		BackwardTokens: fencing(checker.FenceNotMonotonic) + fencing(checker.FenceRepeated),
-	}
+	return t
 }
 
 // AllRuns returns the totals of the runs that a random case stands for. A case without totals stands for its own

@@ -133,7 +133,7 @@ func TestEachLostWriteHasOneCause(t *testing.T) {
 		for _, c := range judge.IncidentsOf(run) {
 			byCause += c.Totals().LostUpdates
 			for _, v := range c.Violations {
-				mostUnlisted = max(mostUnlisted, min(v.Unlisted, v.LostWrites))
+				mostUnlisted = max(mostUnlisted, min(v.Unlisted, v.Damage))
 			}
 		}
 		if lost := totals.Figures[checker.FigureLost]; byCause != lost {
