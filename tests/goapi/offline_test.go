@@ -4,17 +4,24 @@ package goapi
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
+	"unsafe"
 
 	"github.com/redis/go-redis/v9"
+	"golang.org/x/sys/unix"
 
 	"github.com/holdfast-io/holdfast"
 	"github.com/holdfast-io/holdfast/impl/reference"
+	"github.com/holdfast-io/holdfast/internal/system/seccomp"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/tests/internal/corpus/idioms"
 )
@@ -41,6 +48,9 @@ func TestOwnConnection(t *testing.T) {
 	if address == "" {
 		needs.NotApplicable(t, "TestOwnConnectionsAreRefused runs it")
 	}
+	if os.Getenv(withoutFilterVariable) != "" {
+		forbidFilters(t)
+	}
 	for name, lock := range map[string]dialingLock{"lock": {address}, "nodeless": {}} {
 		t.Run(name, func(t *testing.T) {
 			build := func(holdfast.Env) (holdfast.Lock, error) { return lock, nil }
@@ -58,12 +68,26 @@ func TestOwnConnection(t *testing.T) {
 			holdfast.Check(t, a)
 		})
 	}
-	for name, a := range appsWithOwnConnections(address) {
+	for name, a := range appsWithOwnConnections(t, address) {
 		t.Run(name, func(t *testing.T) { holdfast.Check(t, a) })
 	}
+	dialing := holdfast.Config{
+		New:       func(holdfast.Env) (holdfast.Lock, error) { return dialingLock{address}, nil },
+		Scenarios: []string{"calm"}, Seeds: 1,
+	}
+	t.Run("look", func(t *testing.T) {
+		_, _, err := dialing.Look()
+		t.Fatal(err)
+	})
+	t.Run("inherited", func(t *testing.T) { // the workers of the lock inherit the filter that Check installs
+		a := counter(false)
+		a.Quick = true
+		holdfast.Check(t, a)
+		holdfast.TestWith(t, dialing)
+	})
 }
 
-func appsWithOwnConnections(address string) map[string]holdfast.App {
+func appsWithOwnConnections(t *testing.T, address string) map[string]holdfast.App {
 	dial := func(ctx context.Context) { _, _ = new(net.Dialer).DialContext(ctx, "tcp", address) }
 	named := counter(false)
 	work := named.Worker
@@ -82,7 +106,27 @@ func appsWithOwnConnections(address string) map[string]holdfast.App {
 			_ = work(r.Context(), env)
 		}), nil
 	}
+	given := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(given.Close)
+	beside, runs := counter(false), 0
+	reset, count := beside.Setup, beside.Worker
+	beside.Real = []string{given.URL}
+	beside.Setup = func(ctx context.Context, env holdfast.AppEnv) error {
+		runs++
+		own, err := net.Dial("tcp", given.Listener.Addr().String()) // a setup may connect to a named server by itself
+		if err != nil {
+			return err
+		}
+		return errors.Join(own.Close(), reset(ctx, env))
+	}
+	beside.Worker = func(ctx context.Context, env holdfast.AppEnv) error {
+		if runs > 40 {
+			dial(context.Background())
+		}
+		return count(ctx, env)
+	}
 	return map[string]holdfast.App{
+		"beside":     beside,
 		"named":      named,
 		"handler":    {Handler: handler, Requests: []func(context.Context, holdfast.AppEnv) error{request}},
 		"serverless": {Worker: func(context.Context, holdfast.AppEnv) error { return nil }},
@@ -123,42 +167,77 @@ func TestDatagramsOfALockAreNotSent(t *testing.T) {
 }
 
 func TestOwnConnectionsAreRefused(t *testing.T) {
-	server, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer server.Close()
-	address := server.Addr().String()
-	for _, c := range []struct{ name, inProcess, verdict, reason string }{
-		{"lock", "", "UNKNOWN", address},
-		{"nodeless", "", "FAILED", "without asking the server"},
-		{"nodeless", "1", "UNKNOWN", "no command reached a simulated node"},
-		{"redis", "", "UNKNOWN", address},
-		{"context", "1", "UNKNOWN", address},
-		{"named", "", "UNKNOWN", address + " by itself"},
-		{"handler", "1", "UNKNOWN", address + " by itself"},
-		{"serverless", "1", "UNKNOWN", "no worker has reached"},
-		{"serverless", "", "UNKNOWN", "no worker took a lock"},
+	address := untouchedServer(t)
+	const inProcess = "HOLDFAST_IN_PROCESS=1"
+	for _, c := range []struct{ name, variable, flag, verdict, reason string }{
+		{"lock", "", "", "UNKNOWN", address},
+		{"lock", inProcess, "", "UNKNOWN", address},
+		{"lock", "", "-test.cpuprofile=" + filepath.Join(t.TempDir(), "profile"), "UNKNOWN", address},
+		{"look", "", "", "UNKNOWN", address},
+		{"inherited", "", "", "UNKNOWN", address},
+		{"nodeless", "", "", "FAILED", "without asking the server"},
+		{"redis", "", "", "UNKNOWN", address + " by itself"},
+		{"context", "", "", "UNKNOWN", address + " by itself"},
+		{"named", "", "", "UNKNOWN", address + " by itself"},
+		{"beside", "", "", "UNKNOWN", address + " by itself"},
+		{"handler", "", "", "UNKNOWN", address + " by itself"},
+		{"serverless", "", "", "UNKNOWN", "no worker took a lock"},
+		{"nodeless", withoutFilterVariable + "=1", "", "UNKNOWN", "no command reached a simulated node"},
+		{"serverless", withoutFilterVariable + "=1", "", "UNKNOWN", "no worker has reached"},
 	} {
-		cmd := exec.Command(os.Args[0], "-test.run=^TestOwnConnection$/^"+c.name+"$", "-test.timeout=1m")
-		cmd.Env = append(os.Environ(), otherServerVariable+"="+address, "HOLDFAST_IN_PROCESS="+c.inProcess)
+		cmd := exec.Command(os.Args[0], "-test.run=^TestOwnConnection$/^"+c.name+"$", "-test.timeout=1m", c.flag)
+		cmd.Env = append(os.Environ(), otherServerVariable+"="+address, c.variable)
 		out, err := cmd.CombinedOutput()
 		if err == nil || !strings.Contains(string(out), c.verdict) || !strings.Contains(string(out), c.reason) {
-			t.Errorf("%s: %v, want %s with %q in\n%s", c.name, err, c.verdict, c.reason, out)
+			t.Errorf("%s %s%s: %v, want %s with %q in\n%s", c.name, c.variable, c.flag, err, c.verdict, c.reason, out)
 		}
 	}
-	// Connections are accepted in order, so this one is the first unless another has arrived.
-	last, err := net.Dial("tcp", address)
+}
+
+// untouchedServer returns the address of a server that fails the test if it gets a connection.
+func untouchedServer(t *testing.T) string {
+	server, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer last.Close()
-	first, err := server.Accept()
-	if err != nil {
+	t.Cleanup(func() {
+		defer server.Close()
+		// Connections are accepted in order, so this one is the first unless another has arrived.
+		last, err := net.Dial("tcp", server.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer last.Close()
+		first, err := server.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer first.Close()
+		if first.RemoteAddr().String() != last.LocalAddr().String() {
+			t.Error("a connection has reached the server")
+		}
+	})
+	return server.Addr().String()
+}
+
+// withoutFilterVariable makes [TestOwnConnection] behave as on a system that has no filter.
+const withoutFilterVariable = "HOLDFAST_TEST_WITHOUT_FILTER"
+
+// forbidFilters makes every later attempt of this process and its children to install a filter fail.
+func forbidFilters(t *testing.T) {
+	rules := []unix.SockFilter{
+		seccomp.Load(seccomp.Number), seccomp.Jump(unix.BPF_JEQ, unix.SYS_SECCOMP, 0, 1),
+		seccomp.Return(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)), seccomp.Return(unix.SECCOMP_RET_ALLOW),
+	}
+	runtime.LockOSThread() // both calls must be made by one thread
+	defer runtime.UnlockOSThread()
+	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		t.Fatal(err)
 	}
-	defer first.Close()
-	if first.RemoteAddr().String() != last.LocalAddr().String() {
-		t.Error("a connection has reached the server")
+	program := unix.SockFprog{Len: uint16(len(rules)), Filter: &rules[0]}
+	_, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
+		uintptr(unsafe.Pointer(&program)))
+	if errno != 0 && errno != unix.ENOSYS { // a worker has inherited these rules
+		t.Fatal(errno)
 	}
 }

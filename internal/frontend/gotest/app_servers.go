@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/internal/app/backend"
 	"github.com/holdfast-io/holdfast/internal/app/runner"
+	"github.com/holdfast-io/holdfast/internal/system/offline"
 )
 
 // appServers are the real servers of an application.
@@ -30,10 +31,12 @@ type appServers struct {
 	started atomic.Int32
 	// refused is the address of the first dial that was stopped, or nil.
 	refused atomic.Pointer[string]
+	// blocked receives a value if the filter has stopped a dial.
+	blocked chan struct{}
 }
 
 func newAppServers(ctx context.Context, urls []string) (*appServers, error) {
-	s := &appServers{urls: urls, named: map[string]string{}}
+	s := &appServers{urls: urls, named: map[string]string{}, blocked: make(chan struct{}, 1)}
 	for _, url := range urls {
 		if err := s.add(ctx, url); err != nil {
 			return nil, fmt.Errorf("App.Real: %w", err)
@@ -104,8 +107,8 @@ func (s *appServers) count(f runner.Func) runner.Func {
 
 // checkReached returns an error if no filter has ruled out real connections, and the workers have reached no server
 // through holdfast. It waits for a run of several workers, because the number of a worker may decide what it does.
-func (s *appServers) checkReached(isFiltered bool) error {
-	if isFiltered || s.started.Load() < 2 || s.dialed.Load() || s.dialedRedis.Load() {
+func (s *appServers) checkReached() error {
+	if offline.IsEnforced() || s.started.Load() < 2 || s.dialed.Load() || s.dialedRedis.Load() {
 		return nil
 	}
 	return errors.New("UNKNOWN: no worker has reached the simulated Redis or a server of App.Real. The search has " +

@@ -83,6 +83,19 @@ func (g Goroutine) Frames() []runtime.Frame {
 	return frames
 }
 
+// Argument returns a word of the arguments of the innermost call of a function, counted from 0. It reports false if the
+// trace does not show that word, or marks it as uncertain.
+func (g Goroutine) Argument(function string, index int) (word uint64, isShown bool) {
+	_, rest, _ := strings.Cut("\n"+g.calls, "\n"+function+"(")
+	list, _, _ := strings.Cut(rest, ")")
+	words := strings.Split(list, ", ")
+	if index >= len(words) {
+		return 0, false
+	}
+	word, err := strconv.ParseUint(words[index], 0, 64)
+	return word, err == nil
+}
+
 // Resolve returns the frames of program counters as from [runtime.Callers].
 func Resolve(pcs []uintptr) []runtime.Frame {
 	var all []runtime.Frame

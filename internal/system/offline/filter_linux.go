@@ -3,8 +3,10 @@ package offline
 import (
 	"errors"
 	"os"
+	"reflect"
 	"runtime"
 	"slices"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -12,18 +14,16 @@ import (
 	"github.com/holdfast-io/holdfast/internal/system/seccomp"
 )
 
-// install filters all threads, and reports whether it could. That needs Linux 5.7, and no other listener, such as a
-// container's.
+// install filters all threads, and reports whether it could. That needs Linux 5.7, and no listener of other software,
+// such as a container's.
 func install() bool {
 	if seccomp.Native == 0 {
 		return false
 	}
-	listener, err := seccomp.Install([]unix.SockFilter{
-		seccomp.Load(seccomp.Architecture), seccomp.Jump(unix.BPF_JEQ, seccomp.Native, 0, 3),
-		seccomp.Load(seccomp.Number), seccomp.Jump(unix.BPF_JEQ, unix.SYS_CONNECT, 0, 1),
-		seccomp.Return(unix.SECCOMP_RET_USER_NOTIF),
-		seccomp.Return(unix.SECCOMP_RET_ALLOW),
-	}, unix.SECCOMP_FILTER_FLAG_TSYNC|unix.SECCOMP_FILTER_FLAG_TSYNC_ESRCH)
+	listener, err := seccomp.Install(rules(), unix.SECCOMP_FILTER_FLAG_TSYNC|unix.SECCOMP_FILTER_FLAG_TSYNC_ESRCH)
+	if errors.Is(err, unix.EBUSY) {
+		return shareInheritedFilter()
+	}
 	if err != nil {
 		return false
 	}
@@ -31,57 +31,68 @@ func install() bool {
 	return true
 }
 
+// rules returns a filter whose calls of connect wait for an answer. Go's code is in the first 4 GiB unless it is
+// position-independent, and shared libraries are not. So most other programs do not depend on this process's answers.
+func rules() []unix.SockFilter {
+	lastPage := uint32(0) // in units of 4 GiB
+	if uint64(reflect.ValueOf(unix.Connect).Pointer())>>32 > 0 {
+		lastPage = ^uint32(0)
+	}
+	return []unix.SockFilter{
+		seccomp.Load(seccomp.Architecture), seccomp.Jump(unix.BPF_JEQ, seccomp.Native, 0, 5),
+		seccomp.Load(seccomp.Number), seccomp.Jump(unix.BPF_JEQ, unix.SYS_CONNECT, 0, 3),
+		seccomp.Load(seccomp.CallerHigh), seccomp.Jump(unix.BPF_JGT, lastPage, 1, 0),
+		seccomp.Return(unix.SECCOMP_RET_USER_NOTIF),
+		seccomp.Return(unix.SECCOMP_RET_ALLOW),
+	}
+}
+
 func answer(listener seccomp.Listener) {
-	held := map[uint64]bool{}
 	for {
 		call, err := listener.Receive()
 		switch {
 		case errors.Is(err, unix.ENOENT), errors.Is(err, unix.EINTR): // a signal has interrupted either side
 		case err != nil:
 			panic("holdfast: receive from the filter of connections: " + err.Error())
-		case isOwnStream(call) && isSimulationConnecting(held):
-			select {
-			case blocked <- destination(call):
-			default: // the first one ends the simulation
-			}
-		default:
-			if ownSocketKind(call) == unix.SOCK_DGRAM && isSimulationConnecting(map[uint64]bool{}) {
-				_ = unix.Shutdown(int(int32(call.Args[0])), unix.SHUT_WR) // it takes effect despite its error
-			}
+		case unix.Tgkill(os.Getpid(), int(call.Thread), 0) != nil:
+			go answerDescendant(listener, call) // it ends with the descendant's reply or exit
+		case admit(call):
 			listener.Respond(call, true)
 		}
 	}
 }
 
-// isOwnStream reports whether this process connects a stream socket. Connecting a datagram socket is the usual way to
-// find the machine's own address for a token, so such a socket is only kept from sending.
-func isOwnStream(call seccomp.Call) bool {
-	kind := ownSocketKind(call)
-	return kind != 0 && kind != unix.SOCK_DGRAM
-}
-
-// ownSocketKind returns the type of the socket that this process connects, or 0 if the call is another's.
-func ownSocketKind(call seccomp.Call) int {
-	if unix.Tgkill(os.Getpid(), int(call.Thread), 0) != nil {
-		return 0
+// admit applies the policies to a call of this process, and reports whether the call may continue.
+func admit(call seccomp.Call) bool {
+	socket, address := int(int32(call.Args[0])), destination(call)
+	kind, err := unix.GetsockoptInt(socket, unix.SOL_SOCKET, unix.SO_TYPE)
+	// A lookup changes nothing, and without it a connection to a host name would fail unnoticed.
+	isLookup := kind == unix.SOCK_DGRAM && strings.HasSuffix(address, ":53")
+	if err != nil || isLookup || strings.HasPrefix(address, deciderPrefix) {
+		return true
 	}
-	kind, _ := unix.GetsockoptInt(int(int32(call.Args[0])), unix.SOL_SOCKET, unix.SO_TYPE) // 0 if it is none
-	return kind
+	policy, isConfined := policyOf(func(g goroutines.Goroutine) bool { return isConnecting(g, socket) })
+	if !isConfined || policy.Allows != nil && policy.Allows(address) {
+		return true
+	}
+	// Connecting a datagram socket is the usual way to find the machine's own address for a token, so such a socket is
+	// only kept from sending.
+	if kind == unix.SOCK_DGRAM {
+		_ = unix.Shutdown(socket, unix.SHUT_WR) // it takes effect despite its error
+		return true
+	}
+	policy.Blocked(address)
+	return false
 }
 
-// isSimulationConnecting reports whether a goroutine in a bubble is in a call of connect. Go does not show which
-// goroutine a thread runs. held has those whose calls are blocked for good, and gets this one.
-func isSimulationConnecting(held map[uint64]bool) bool {
+// isConnecting reports whether a goroutine may be in the call of connect for a socket. Go does not show which goroutine
+// a thread runs.
+func isConnecting(g goroutines.Goroutine, socket int) bool {
 	isConnect := func(f runtime.Frame) bool {
 		return f.Function == "syscall.connect" || f.Function == "golang.org/x/sys/unix.connect"
 	}
-	for id, g := range goroutines.Live() {
-		if g.Bubble != "" && !held[id] && slices.ContainsFunc(g.Frames(), isConnect) {
-			held[id] = true
-			return true
-		}
-	}
-	return false
+	descriptor, isShown := g.Argument("syscall.Syscall", 1)
+	return slices.ContainsFunc(g.Frames(), isConnect) && (!isShown || descriptor == uint64(socket))
 }
 
 func destination(call seccomp.Call) string {

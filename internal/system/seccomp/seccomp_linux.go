@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Offsets in struct seccomp_data.
-const Number, Architecture, FirstArgument = 0, 4, 16
+// Offsets in struct seccomp_data. CallerHigh has the upper half of the calling instruction's address.
+const Number, Architecture, CallerHigh, FirstArgument = 0, 4, 12, 16
 
 // Native is the value at [Architecture] for this program's calls, or 0 if it is not known.
 var Native = map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}[runtime.GOARCH]

@@ -5,15 +5,18 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/holdfast-io/holdfast/internal/system/offline"
 )
 
-// hasSockets reports whether the process has a socket besides its standard streams and its own pairs.
+// hasSockets reports whether the process has a socket besides its standard streams and holdfast's own.
 func hasSockets() bool {
 	const dir = "/proc/self/fd/"
 	files, _ := os.ReadDir(dir)
 	for _, f := range files {
 		target, _ := os.Readlink(dir + f.Name()) // it may have been closed since
-		if fd, _ := strconv.Atoi(f.Name()); fd > 2 && strings.HasPrefix(target, "socket:") && !isSocketPair(fd) {
+		fd, _ := strconv.Atoi(f.Name())
+		if fd > 2 && strings.HasPrefix(target, "socket:") && !isSocketPair(fd) && !offline.OwnsSocket(fd) {
 			return true
 		}
 	}
