@@ -1,13 +1,17 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -49,8 +53,15 @@ func CheckServers(ctx context.Context, servers []Existing) error {
 }
 
 func check(ctx context.Context, c *redis.Client, s Existing, seen map[string]string) error {
+	var wantsCertificate atomic.Bool
+	if config := c.Options().TLSConfig; config != nil {
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			wantsCertificate.Store(true)
+			return &tls.Certificate{}, nil // the server may do without one
+		}
+	}
 	if err := c.Ping(ctx).Err(); err != nil {
-		return s.unreachable(err)
+		return cmp.Or(s.tlsFailure(err, wantsCertificate.Load()), s.unreachable(err))
 	}
 	info, err := c.Info(ctx).Result()
 	if err != nil {
@@ -71,20 +82,44 @@ func check(ctx context.Context, c *redis.Client, s Existing, seen map[string]str
 	return nil
 }
 
+// tlsFailure returns an [Unfit] if a certificate explains the error of a failed PING, and otherwise nil.
+// wantsCertificate is true if the server has asked for the client's.
+func (s Existing) tlsFailure(err error, wantsCertificate bool) error {
+	const untrusted = "the certificate of the server at %s is not trusted: %w"
+	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
+		return unfit("set SSL_CERT_FILE to the certificate of the authority that has signed it", untrusted, s.Addr, err)
+	}
+	if _, ok := errors.AsType[x509.HostnameError](err); ok {
+		return unfit("use a host name that the certificate lists as a subject alternative name", untrusted, s.Addr, err)
+	}
+	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return unfit("give the server a valid certificate, or check this machine's clock", untrusted, s.Addr, err)
+	}
+	if wantsCertificate && !answered(err) && !os.IsTimeout(err) {
+		return unfit("set tls-auth-clients to optional or no on the server, or use --on process",
+			"the server at %s requires a client certificate, which holdfast cannot send: %w", s.Addr, err)
+	}
+	return nil
+}
+
 // unreachable turns the error of a failed PING into an [Unfit] with advice.
 func (s Existing) unreachable(err error) error {
 	scheme := "redis"
 	if s.TLS {
 		scheme = "rediss"
 	}
-	msg, named := err.Error(), s.Username != "" || s.Password != ""
+	msg := err.Error()
+	isClosed := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET)
 	var plain tls.RecordHeaderError
 	switch {
-	case strings.HasPrefix(msg, "NOAUTH") && !named:
+	case strings.HasPrefix(msg, "NOAUTH") && s.Password == "" && s.Username != "":
+		return unfit("set HOLDFAST_SERVERS_PASSWORD to the password of that user",
+			"the server at %s requires a password: %w", s.Addr, err)
+	case strings.HasPrefix(msg, "NOAUTH") && s.Password == "":
 		return unfit("--on "+scheme+"://:PASSWORD@"+s.Addr+", or "+scheme+"://USER:PASSWORD@"+s.Addr, "the server at %s requires a password: %w", s.Addr, err)
 	case strings.HasPrefix(msg, "WRONGPASS"), strings.HasPrefix(msg, "NOAUTH"), strings.Contains(msg, "invalid password"):
 		return unfit("check the user name and password: --on "+scheme+"://USER:PASSWORD@"+s.Addr+", or "+scheme+"://:PASSWORD@"+s.Addr+" without a user; in a password, encode / @ and : as %2F %40 and %3A", "the server at %s rejected the user name or password: %w", s.Addr, err)
-	case strings.Contains(msg, "without any password"):
+	case strings.Contains(msg, needlessPassword):
 		return unfit("--on "+scheme+"://"+s.Addr+" without a password", "the server at %s has no password configured: %w", s.Addr, err)
 	case strings.Contains(msg, "DB index"):
 		return unfit("use a database number that exists on the server (they start at 0): --on "+scheme+"://"+s.Addr+"/0", "the server at %s has no database %d: %w", s.Addr, s.DB, err)
@@ -96,7 +131,10 @@ func (s Existing) unreachable(err error) error {
 		return unfit("check the server's reply to: redis-cli -h HOST -p PORT ping", "the server at %s rejected the request: %w", s.Addr, err)
 	case errors.As(err, &plain):
 		return unfit("--on redis://"+s.Addr, "the server at %s does not use TLS: %w", s.Addr, err)
-	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
+	case isClosed && s.TLS:
+		return unfit("read the server's log; if it does not use TLS: --on redis://"+s.Addr,
+			"the server at %s closed the connection: %w", s.Addr, err)
+	case isClosed:
 		return unfit("if it uses TLS: --on rediss://"+s.Addr, "the server at %s closed the connection: %w", s.Addr, err)
 	}
 	try := "start the server, or check the host and port"
@@ -122,6 +160,10 @@ func TryWriting(ctx context.Context, servers []Existing, mark string) error {
 
 func tryWriting(ctx context.Context, c *redis.Client, addr, key string) error {
 	const ttl = 10 * time.Second // TTL, in case this process dies before the delete
+	if err := c.Scan(ctx, 0, key, 1).Err(); err != nil {
+		return unfit("grant the user permission to run SCAN, with which holdfast finds a run's keys to delete them",
+			"the server at %s did not answer SCAN: %w", addr, err)
+	}
 	if err := c.Set(ctx, key, "holdfast was here", ttl).Err(); err != nil {
 		try := "configure the server to accept writes"
 		switch msg := err.Error(); {

@@ -1,13 +1,17 @@
 package process
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/internal/world/process/proxies"
+	"github.com/holdfast-io/holdfast/internal/world/redis/resp"
 )
 
 // ForeignWrite is the error for a request that was kept from an existing server, because it may change more than the
@@ -29,9 +33,10 @@ func (f *ForeignWrite) Error() string {
 		"Build its keys from that name, or use --on process", request)
 }
 
-// buildGuards starts a relay in front of each existing server, which ends the run at the first [ForeignWrite].
+// buildGuards starts a relay in front of each existing server, which ends the run at the first [ForeignWrite] or
+// [Denial].
 func (w *World) buildGuards() error {
-	refuse := func(write *ForeignWrite) { w.lost(&cluster.Lost{What: "a request was refused", Err: write}) }
+	refuse := func(err error) { w.lost(&cluster.Lost{What: "a request was refused", Err: err}) }
 	for i, server := range w.cfg.Existing {
 		port := endpointOf(w.nodeNames[i], redisPort)
 		guard := guardKeys(server, w.cfg.KeyMark, refuse)
@@ -44,30 +49,52 @@ func (w *World) buildGuards() error {
 	return nil
 }
 
-// guardKeys returns a guard that lets clients change only the keys that contain the mark.
-func guardKeys(server Existing, mark string, refuse func(*ForeignWrite)) *proxies.Guard {
+// guardKeys returns a guard that lets clients change only the keys that contain the mark, in the server's database.
+func guardKeys(server Existing, mark string, refuse func(error)) *proxies.Guard {
 	scripts := newScriptGuard(mark)
-	isAllowed := func(write *ForeignWrite) bool {
-		if write != nil {
-			refuse(write)
-		}
-		return write == nil
-	}
 	return &proxies.Guard{
 		Addr: server.Addr, TLS: server.Options(server.Addr).TLSConfig,
+		Prepare: func(conn net.Conn) error {
+			err := server.logIn(conn)
+			if reply, ok := errors.AsType[resp.Error](err); ok { // other failures are for the health checks to judge
+				refuse(cmp.Or(refusalIn(string(reply)), fmt.Errorf("log in to %s: %w", server.Addr, err)))
+			}
+			return err
+		},
 		Allow: func(args []string) []string {
-			if !isAllowed(foreignWrite(args, mark, server.DB)) {
+			if write := foreignWrite(args, mark, server.DB); write != nil {
+				refuse(write)
 				return nil
 			}
 			return scripts.rewrite(args)
 		},
-		AllowError: func(line []byte) bool { return isAllowed(refusedInScript(line)) },
+		AllowError: func(line []byte) []byte {
+			if deniedLabel.Match(line) {
+				return []byte("+OK\r\n")
+			}
+			if err := refusalIn(string(line)); err != nil {
+				refuse(err)
+				return nil
+			}
+			return line
+		},
 	}
+}
+
+// refusalIn returns the [ForeignWrite] or the [Denial] that an error reply reports, or nil.
+func refusalIn(reply string) error {
+	if write := refusedInScript(reply); write != nil {
+		return write
+	}
+	if denial := denialIn(reply); denial != nil {
+		return denial
+	}
+	return nil
 }
 
 // harmless are the commands and subcommands that change no data.
 var harmless = strings.Fields(`
-	HELLO AUTH PING ECHO QUIT RESET INFO ROLE TIME COMMAND READONLY READWRITE WAIT WAITAOF
+	HELLO AUTH PING ECHO QUIT INFO ROLE TIME COMMAND READONLY READWRITE WAIT WAITAOF
 	MULTI EXEC DISCARD WATCH UNWATCH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE PUNSUBSCRIBE SSUBSCRIBE SUNSUBSCRIBE PUBSUB
 	CLIENT|ID CLIENT|INFO CLIENT|LIST CLIENT|SETNAME CLIENT|GETNAME CLIENT|SETINFO CLIENT|TRACKING CLIENT|CACHING
 	CLIENT|MAINT_NOTIFICATIONS CLIENT|CAPA CLIENT|NO-EVICT CLIENT|NO-TOUCH CLIENT|REPLY CONFIG|GET SCRIPT|LOAD
@@ -95,8 +122,9 @@ func foreignWrite(args []string, mark string, database int) *ForeignWrite {
 	if write := unguardedScript(name, rest); write != nil {
 		return write
 	}
-	staysInDatabase := name == "SELECT" && slices.Equal(rest, []string{strconv.Itoa(database)})
-	if staysInDatabase || isHarmless(name, rest) {
+	selectsDatabase := name == "SELECT" && slices.Equal(rest, []string{strconv.Itoa(database)})
+	resetsToDatabase := name == "RESET" && database == 0
+	if selectsDatabase || resetsToDatabase || isHarmless(name, rest) {
 		return nil
 	}
 	isOwn := func(key string) bool { return strings.Contains(key, mark) }

@@ -28,6 +28,7 @@ func TestForeignWrite(t *testing.T) {
 
 		"select 3":                  "",
 		"SELECT 0":                  "SELECT 0",
+		"RESET":                     "RESET ",
 		"MOVE own:a 1":              "MOVE ",
 		"COPY own:a own:b DB 1":     "COPY ",
 		"SORT own:a STORE billing":  "SORT ",

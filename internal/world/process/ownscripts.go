@@ -31,7 +31,7 @@ type scriptGuard struct {
 
 func newScriptGuard(mark string) *scriptGuard {
 	var b strings.Builder
-	b.WriteString("local redis, server, pcall, xpcall = (function(mark, harmless, onFirstKey, spans) ")
+	b.WriteString("local redis, server, pcall, xpcall = (function(mark, harmless, onFirstKey, spans, denials) ")
 	for line := range strings.Lines(preambleSource) { // one line, so that errors keep their line numbers
 		code, _, _ := strings.Cut(line, "--")
 		b.WriteString(strings.TrimSpace(code) + " ")
@@ -40,6 +40,10 @@ func newScriptGuard(mark string) *scriptGuard {
 	for _, name := range slices.Sorted(maps.Keys(keySpans)) {
 		span := keySpans[name]
 		fmt.Fprintf(&b, "%s = {%d, %d, %d, %t}, ", name, span.first, span.last, span.step, span.isCounted)
+	}
+	b.WriteString("}, {")
+	for _, phrase := range permissionErrors {
+		fmt.Fprintf(&b, "%q, ", phrase)
 	}
 	return &scriptGuard{preamble: b.String() + "}); "}
 }
@@ -107,12 +111,12 @@ func unguardedScript(name string, rest []string) *ForeignWrite {
 var scriptRefusal = regexp.MustCompile(`holdfast refuses <((?:[0-9a-f]{2})*)> <((?:[0-9a-f]{2})*)>`)
 
 // refusedInScript returns the write that an error reply reports, or nil.
-func refusedInScript(reply []byte) *ForeignWrite {
-	found := scriptRefusal.FindSubmatch(reply)
+func refusedInScript(reply string) *ForeignWrite {
+	found := scriptRefusal.FindStringSubmatch(reply)
 	if found == nil {
 		return nil
 	}
-	command, _ := hex.DecodeString(string(found[1])) // it has matched
-	key, _ := hex.DecodeString(string(found[2]))
+	command, _ := hex.DecodeString(found[1]) // it has matched
+	key, _ := hex.DecodeString(found[2])
 	return &ForeignWrite{"a script with " + string(command), string(key)}
 }

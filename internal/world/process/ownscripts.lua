@@ -1,5 +1,5 @@
--- The body of a function of mark, harmless, onFirstKey and spans; see ownscripts.go. It returns replacements for the
--- globals redis, server, pcall and xpcall, with which a script can change only the keys that contain the mark.
+-- The body of a function of mark, harmless, onFirstKey, spans and denials; see ownscripts.go. It returns replacements
+-- for the globals redis, server, pcall and xpcall, with which a script can change only the keys that contain the mark.
 local refusal
 
 local function hex(text)
@@ -10,6 +10,26 @@ end
 local function unlessRefused(...)
   if refusal then error(refusal) end
   return ...
+end
+
+-- noteDenial treats an error about a missing permission as a refusal, and returns its argument.
+local function noteDenial(failure)
+  local text = type(failure) == 'table' and rawget(failure, 'err') or failure
+  for _, phrase in ipairs(denials) do
+    if type(text) == 'string' and text:find(phrase, 1, true) then refusal = refusal or text end
+  end
+  return failure
+end
+
+local function afterPcall(isOK, ...)
+  if not isOK then noteDenial((...)) end
+  return unlessRefused(isOK, ...)
+end
+
+local function redisPcall(...)
+  local reply = redis.pcall(...)
+  if type(reply) == 'table' then noteDenial(reply) end
+  return unlessRefused(reply)
 end
 
 local function isHarmless(name)
@@ -42,7 +62,7 @@ local function guard(call)
   end
 end
 
-local guarded = setmetatable({call = guard(redis.call), pcall = guard(redis.pcall)}, {__index = redis})
+local guarded = setmetatable({call = guard(redis.call), pcall = guard(redisPcall)}, {__index = redis})
 return guarded, guarded,
-  function(...) return unlessRefused(pcall(...)) end,
-  function(...) return unlessRefused(xpcall(...)) end
+  function(...) return afterPcall(pcall(...)) end,
+  function(f, handle) return unlessRefused(xpcall(f, function(failure) return handle(noteDenial(failure)) end)) end

@@ -5,6 +5,7 @@ package process
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -21,7 +22,8 @@ import (
 // guardedRedis is a real server with the key billing, behind a guard with the mark "own:".
 type guardedRedis struct {
 	direct, client *redis.Client
-	refused        atomic.Pointer[ForeignWrite]
+	existing       Existing
+	refused        atomic.Pointer[error]
 }
 
 func startGuarded(t *testing.T, server string) *guardedRedis {
@@ -29,25 +31,37 @@ func startGuarded(t *testing.T, server string) *guardedRedis {
 	const port = "16379"
 	host := programtest.Host()
 	existing := Existing{Addr: net.JoinHostPort(host, port)}
-	g := &guardedRedis{direct: existing.directClient()}
+	g := &guardedRedis{direct: existing.directClient(), existing: existing}
 	args := []string{"--bind", host, "--port", port, "--save", "", "--protected-mode", "no"}
 	started := programtest.Start(t, programs.Command{Path: server, Args: args, WorkDir: t.TempDir()}, existing.Addr)
 	programtest.Ready(t, func(ctx context.Context, _ programs.Dial) error {
 		return g.direct.Set(ctx, "billing", "live", 0).Err()
 	}, started)
-	relay, err := guardKeys(existing, "own:", g.refused.Store).Start("guard", "127.0.0.1", nil)
-	must(t, err)
-	g.client = Existing{Addr: relay.Addr()}.directClient()
-	t.Cleanup(func() { _, _, _ = g.client.Close(), g.direct.Close(), relay.Close() })
+	t.Cleanup(func() { _ = g.direct.Close() })
+	g.connect(t, existing)
 	return g
 }
 
-// outcome returns the refused write, or else the reply.
+// connect replaces the client by one behind a new guard. It knows only the guard's address.
+func (g *guardedRedis) connect(t *testing.T, to Existing) {
+	t.Helper()
+	relay, err := guardKeys(to, "own:", func(err error) { g.refused.Store(&err) }).Start("guard", "127.0.0.1", nil)
+	must(t, err)
+	client := Existing{Addr: relay.Addr()}.directClient()
+	t.Cleanup(func() { _, _ = client.Close(), relay.Close() })
+	g.client = client
+}
+
+// outcome returns the refused write, the type of another refusal, or else the reply.
 func (g *guardedRedis) outcome(cmd *redis.Cmd) string {
-	if write := g.refused.Swap(nil); write != nil {
+	refusal := g.refused.Swap(nil)
+	if refusal == nil {
+		return fmt.Sprint(cmp.Or[any](cmd.Err(), cmd.Val()))
+	}
+	if write, ok := errors.AsType[*ForeignWrite](*refusal); ok {
 		return strings.TrimPrefix(write.Command, "a script with ") + " " + write.Key
 	}
-	return fmt.Sprint(cmp.Or[any](cmd.Err(), cmd.Val()))
+	return fmt.Sprintf("%T", *refusal)
 }
 
 func TestScriptsChangeOnlyTheirOwnKeys(t *testing.T) {
@@ -90,6 +104,56 @@ func TestScriptsChangeOnlyTheirOwnKeys(t *testing.T) {
 		}
 		if value := g.direct.Get(t.Context(), "billing").Val(); value != "live" {
 			t.Errorf("billing has become %q", value)
+		}
+	})
+}
+
+func TestTheGuardLogsInAndReportsDenials(t *testing.T) {
+	const denied = "*process.Denial"
+	needs.EachRedis(t, func(t *testing.T, server string) {
+		g, ctx := startGuarded(t, server), t.Context()
+		do := func(request ...any) string { return g.outcome(g.client.Do(ctx, request...)) }
+		expect := func(want string, request ...any) {
+			t.Helper()
+			if got := do(request...); !strings.Contains(got, want) {
+				t.Errorf("%q: got %q, want %q", request, got, want)
+			}
+		}
+		user := g.existing
+		user.Password = "sesame"
+		g.connect(t, user)
+		expect("PONG", "PING") // the server has no password yet
+		must(t, g.direct.Do(ctx, "ACL", "SETUSER", "app", "on", ">sesame", "~own:*", "resetchannels",
+			"+@all", "-incr", "-client").Err())
+		must(t, g.direct.ConfigSet(ctx, "requirepass", "other").Err())
+		for _, wrong := range []Existing{g.existing, user} {
+			g.connect(t, wrong)
+			expect(denied, "PING")
+		}
+		user.Username, user.DB = "app", 3
+		g.connect(t, user)
+		expect("OK", "SET", "own:a", "NOPERM ")
+		if keyspace := g.direct.Info(ctx, "keyspace").Val(); !strings.Contains(keyspace, "db3:keys=1,") {
+			t.Errorf("the key is not in database 3: %s", keyspace)
+		}
+		if !strings.Contains(g.direct.Info(ctx, "server").Val(), "redis_version:6.") { // it does not name the subcommand
+			expect("OK", "CLIENT", "SETNAME", "c1")
+		}
+		expect(denied, "CLIENT", "TRACKING", "ON")
+		expect(denied, "INCR", "own:b")
+		expect(denied, "GET", "billing")
+		expect(denied, "PUBLISH", "own:a", 1)
+		for script, want := range map[string]string{
+			"redis.call('publish', KEYS[1], 1)":                                    denied,
+			"redis.call('get', 'billing')":                                         denied,
+			"redis.pcall('incr', KEYS[1])":                                         denied,
+			"pcall(redis.call, 'incr', KEYS[1])":                                   denied,
+			"xpcall(function() redis.call('incr', KEYS[1]) end, function() end)":   denied,
+			"return redis.pcall('get', KEYS[1])":                                   "NOPERM ",
+			"return select(2, xpcall(error, function() return 'was handled' end))": "was handled",
+			"redis.call('lpush', KEYS[1], 1)":                                      "WRONGTYPE",
+		} {
+			expect(want, "EVAL", script, 1, "own:a")
 		}
 	})
 }

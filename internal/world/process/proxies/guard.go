@@ -18,12 +18,15 @@ type Guard struct {
 	Addr string
 	// TLS is nil unless the server uses TLS. The clients never do, so that their requests can be read.
 	TLS *tls.Config
+	// Prepare, if set, is called with each connection to the server before the first request of its client. If it fails,
+	// the connection ends.
+	Prepare func(server net.Conn) error
 	// Allow is asked before any byte of a request is sent, and returns the request to send in its place. If that is
 	// nil, the connection ends.
 	Allow func(args []string) []string
-	// AllowError is asked before a line that may be an error reply is passed on. If it returns false, the connection
-	// ends.
-	AllowError func(line []byte) bool
+	// AllowError is asked before a line that may be an error reply is passed on, and returns the line to pass on in
+	// its place. If that is nil, the connection ends.
+	AllowError func(line []byte) []byte
 }
 
 // Start listens on a free port of a host.
@@ -33,11 +36,14 @@ func (g *Guard) Start(what, host string, lost func(*cluster.Lost)) (*Relay, erro
 }
 
 // wrap returns the two ends of a connection as the relay must use them.
-func (g *Guard) wrap(client, server net.Conn) (_, _ net.Conn) {
+func (g *Guard) wrap(client, server net.Conn) (_, _ net.Conn, err error) {
 	if g.TLS != nil {
 		server = tls.Client(server, g.TLS)
 	}
-	return &guardedConn{Conn: client, allow: g.Allow}, &watchedConn{Conn: server, allow: g.AllowError}
+	if g.Prepare != nil {
+		err = g.Prepare(server)
+	}
+	return &guardedConn{Conn: client, allow: g.Allow}, &watchedConn{Conn: server, allow: g.AllowError}, err
 }
 
 var errNotAllowed = errors.New("the request is not allowed")
@@ -94,7 +100,7 @@ func (c *guardedConn) admit(args []string, encoded []byte) bool {
 // watchedConn reads only whole lines of replies that are allowed. Every reply ends with a whole line.
 type watchedConn struct {
 	net.Conn
-	allow func(line []byte) bool
+	allow func(line []byte) []byte
 	// allowed has yet to be read, and unchecked follows it.
 	allowed   bytes.Buffer
 	unchecked []byte
@@ -109,11 +115,13 @@ func (c *watchedConn) Read(b []byte) (int, error) {
 		c.unchecked = append(c.unchecked, b[:n]...)
 		whole := bytes.LastIndexByte(c.unchecked, '\n') + 1
 		for line := range bytes.Lines(c.unchecked[:whole]) {
-			if line[0] == '-' && !c.allow(line) {
-				return 0, errNotAllowed
+			if line[0] == '-' {
+				if line = c.allow(line); line == nil {
+					return 0, errNotAllowed
+				}
 			}
+			c.allowed.Write(line)
 		}
-		c.allowed.Write(c.unchecked[:whole])
 		c.unchecked = c.unchecked[whole:]
 	}
 	return c.allowed.Read(b)
