@@ -92,6 +92,9 @@ type Spec struct {
 	// cannot run its code.
 	NeedsServers bool
 
+	// Untestable, if set, is why no run of the lock can have a verdict.
+	Untestable string `json:",omitempty"`
+
 	// Kind is the kind of lock; the default is a mutex.
 	Kind Kind
 
