@@ -71,8 +71,8 @@ func admit(call seccomp.Call) bool {
 	if err != nil || isLookup || strings.HasPrefix(address, deciderPrefix) {
 		return true
 	}
-	policy, isConfined := policyOf(func(g goroutines.Goroutine) bool { return isConnecting(g, socket) })
-	if !isConfined || policy.Allows != nil && policy.Allows(address) {
+	policy, isViolated := violatedPolicy(address, func(g goroutines.Goroutine) bool { return isConnecting(g, socket) })
+	if !isViolated {
 		return true
 	}
 	// Connecting a datagram socket is the usual way to find the machine's own address for a token, so such a socket is

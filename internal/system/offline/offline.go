@@ -8,6 +8,7 @@ package offline
 
 import (
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -66,20 +67,21 @@ func Confine(p Policy) (release func()) {
 	}
 }
 
-// policyOf returns the policy of the confined goroutine for which matches is true, if there is one.
-func policyOf(matches func(goroutines.Goroutine) bool) (p Policy, isConfined bool) {
+// violatedPolicy returns the policy, if any, that forbids an address to the goroutine for which isCaller is true.
+func violatedPolicy(address string, isCaller func(goroutines.Goroutine) bool) (violated Policy, ok bool) {
+	forbids := func(p Policy) bool { return p.Allows == nil || !p.Allows(address) }
 	policies.Lock()
 	defer policies.Unlock()
-	if len(policies.of) == 0 { // this spares the process's other tests the cost of the stack traces
-		return p, false
+	if !slices.ContainsFunc(slices.Collect(maps.Values(policies.of)), forbids) { // the stack traces are costly
+		return violated, false
 	}
 	isAlive := map[string]bool{}
 	for _, g := range goroutines.Live() {
 		isAlive[g.Bubble] = true
-		if found, ok := policies.of[g.Bubble]; ok && matches(g) {
-			p, isConfined = found, true
+		if p, isConfined := policies.of[g.Bubble]; isConfined && forbids(p) && isCaller(g) {
+			violated, ok = p, true
 		}
 	}
 	maps.DeleteFunc(policies.of, func(bubble string, _ Policy) bool { return !isAlive[bubble] })
-	return p, isConfined
+	return violated, ok
 }

@@ -25,7 +25,7 @@ func (d *Denial) Error() string {
 	return fmt.Sprintf("the server has denied a request: %.300s. %s, or use --on process", d.Reply, advice)
 }
 
-// needlessPassword is in the reply to AUTH without a user, if the server has no password. HELLO accepts any password then.
+// needlessPassword is in the reply to AUTH without a user if the server has no password. HELLO accepts any then.
 const needlessPassword = "without any password"
 
 var (
