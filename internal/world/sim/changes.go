@@ -63,7 +63,7 @@ func (n *node) aliveOr(event, key string) string {
 
 // alwaysModifies are the commands that count as a change even if they leave the key as it was.
 var alwaysModifies = map[string]bool{
-	"HSET": true, "HMSET": true, "HINCRBYFLOAT": true, "INCRBYFLOAT": true, "APPEND": true, "SETBIT": true, "LSET": true, "LTRIM": true,
+	"HSET": true, "HMSET": true, "HINCRBYFLOAT": true, "INCRBYFLOAT": true, "APPEND": true, "LSET": true, "LTRIM": true,
 	"LMOVE": true, "RPOPLPUSH": true,
 }
 
@@ -141,6 +141,10 @@ func eventOf(name string, args []string, i int) string {
 		return [2]string{"rpop", "lpush"}[i]
 	case "LMOVE":
 		return side(args[3+i], [2]string{"pop", "push"}[i])
+	case "LMPOP":
+		return side(args[2+len(keysOf(name, args))], "pop")
+	case "ZMPOP":
+		return "zpop" + strings.ToLower(args[2+len(keysOf(name, args))])
 	case "SMOVE":
 		return [2]string{"srem", "sadd"}[i]
 	case "ZADD":

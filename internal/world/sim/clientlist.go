@@ -50,8 +50,13 @@ func (n *node) clientList(peer *replyWriter, args []string) {
 	peer.WriteVerbatim(b.String())
 }
 
-// idleBuffers are the fields of CLIENT INFO on memory. redis-py fails if one is missing.
-const idleBuffers = "qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=1024 rbp=0 obl=0 oll=0 omem=0 tot-mem=1800"
+// These are the fields of CLIENT INFO on memory and on traffic. redis-py fails if one is missing.
+const (
+	idleBuffers = "qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=1024 rbp=0 obl=0 oll=0 omem=0 omem-shared=0 " +
+		"omem-unshared=0 tot-mem=1800"
+	idleTraffic = "io-thread=0 tot-net-in=0 tot-net-out=0 tot-cmds=0 read-events=0 avg-pipeline-len-sum=0 " +
+		"avg-pipeline-len-cnt=0"
+)
 
 // clientInfo returns a connection's line in CLIENT INFO and CLIENT LIST.
 func (n *node) clientInfo(s *nodeSession) string {
@@ -81,10 +86,11 @@ func (n *node) clientInfo(s *nodeSession) string {
 		command = fullName(s.lastCommand)
 	}
 	return fmt.Sprintf("id=%d addr=127.0.0.1:%[1]d laddr=127.0.0.1:6379 fd=%[1]d name=%s age=%d idle=%d flags=%s db=%d "+
-		"sub=%d psub=%d ssub=%d multi=%d %s events=r cmd=%s user=default redir=%d resp=%d\n",
+		"sub=%d psub=%d ssub=%d multi=%d watch=%d %s events=r cmd=%s user=default redir=%d resp=%d "+
+		"lib-name=%s lib-ver=%s %s\n",
 		s.id, s.peer.ClientName, n.wall().Sub(s.firstSeen)/time.Second, n.wall().Sub(s.lastSeen)/time.Second, cmp.Or(flags, "N"), s.db,
 		len(n.subscriptionsOf(s, channels)), len(n.subscriptionsOf(s, patterns)), len(n.subscriptionsOf(s, shards)),
-		queued, idleBuffers, command, redirect, protocol)
+		queued, len(s.tx.watched), idleBuffers, command, redirect, protocol, s.libName, s.libVersion, idleTraffic)
 }
 
 // clientKill is CLIENT KILL with the filters ID and TYPE. It skips the caller, as Redis does by default.

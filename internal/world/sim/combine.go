@@ -6,8 +6,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/internal/world/sim/redislua"
 )
 
 // This file implements union, intersection and difference of sets and sorted sets. A set is treated as a
@@ -216,14 +214,4 @@ func (n *node) storeCombination(event string, c *combination, members []string, 
 		n.put(c.into, keyState{kind: "zset", zset: result})
 	}
 	n.changed(c.into, event)
-}
-
-// writeDouble writes a number as Redis 7.0 does, with seventeen digits.
-func writeDouble(peer *replyWriter, v float64) {
-	text := redislua.FormatG(v, 17)
-	if peer.Resp3 {
-		peer.WriteRaw("," + text + "\r\n")
-		return
-	}
-	peer.WriteBulk(text)
 }

@@ -11,16 +11,11 @@ import (
 	"sync"
 )
 
-// recorded is a real server's RESP3 reply to COMMAND, from which cluster clients learn the key positions
-// of each command.
+// recorded is Redis's RESP3 reply to COMMAND, and Valkey's for DELIFEQ. From it, clients learn which commands there
+// are, and the key positions of each.
 //
 //go:embed command.resp3.gz
 var recorded []byte
-
-// recordedNewer is the same for the simulated commands of newer servers, so that a client can detect them.
-//
-//go:embed command_newer.resp3.gz
-var recordedNewer []byte
 
 // commandInfo is the recorded reply for one command, in both protocols.
 type commandInfo struct {
@@ -28,12 +23,10 @@ type commandInfo struct {
 	resp2, resp3 string
 }
 
-var commandInfos = sync.OnceValue(func() []commandInfo {
-	return append(unpackCommands(recorded), unpackCommands(recordedNewer)...)
-})
+var commandInfos = sync.OnceValue(unpackCommands)
 
-func unpackCommands(reply []byte) []commandInfo {
-	packed, err := gzip.NewReader(bytes.NewReader(reply))
+func unpackCommands() []commandInfo {
+	packed, err := gzip.NewReader(bytes.NewReader(recorded))
 	if err != nil {
 		panic(err) // the data is embedded
 	}
@@ -81,7 +74,8 @@ func inResp2(s string) (value, rest string) {
 func (n *node) describeCommands(peer *replyWriter, args []string, _ bool) {
 	all, wanted := commandInfos(), []string(nil)
 	if n.isOld() {
-		all = all[:len(all)-len(newerCommandNames())]
+		isRecent := func(c commandInfo) bool { return commandSpecs[upper(c.name)].flags&recent != 0 }
+		all = slices.DeleteFunc(slices.Clone(all), isRecent)
 	}
 	switch {
 	case len(args) == 2 && strings.EqualFold(args[1], "COUNT"):

@@ -23,6 +23,10 @@ const (
 	busy            // runs while a slow script blocks the server
 	nomulti         // does not run in a transaction
 	container       // requires a subcommand
+
+	// These describe the version of [Config.OldRedis].
+	recent      // it lacks the command
+	oldNoscript // it lets no script call the command
 )
 
 // find returns the spec of a request's command, and reports whether Redis has it. name is in upper case.
@@ -34,10 +38,15 @@ func find(name string, args []string) (c commandSpec, known bool) {
 	return c, known
 }
 
+// fits reports whether a request has the right number of arguments.
+func (s commandSpec) fits(args []string) bool {
+	return len(args) == s.arity || s.arity < 0 && len(args) >= -s.arity
+}
+
 // problem returns the error for an invalid request, or "". The message for a script differs from that
 // for a client.
 func (s commandSpec) problem(known bool, args []string, nested bool) string {
-	fits := len(args) == s.arity || s.arity < 0 && len(args) >= -s.arity
+	fits := s.fits(args)
 	switch {
 	case known && fits && !(nested && s.flags&noscript != 0):
 		return ""
@@ -73,6 +82,10 @@ func unknownCommand(args []string) string {
 	if name := strings.ToUpper(args[0]); commandSpecs[name].flags&container != 0 {
 		return "ERR unknown subcommand '" + cString(args[1][:min(len(args[1]), 128)]) + "'. Try " + name + " HELP."
 	}
+	problem := "ERR unknown command '" + cString(args[0][:min(len(args[0]), 128)]) + "'"
+	if len(args) == 1 {
+		return problem
+	}
 	var b strings.Builder
 	for _, a := range args[1:] {
 		if b.Len() >= 128 {
@@ -80,7 +93,7 @@ func unknownCommand(args []string) string {
 		}
 		b.WriteString("'" + cString(a[:min(len(a), 128-b.Len())]) + "' ")
 	}
-	return "ERR unknown command '" + cString(args[0][:min(len(args[0]), 128)]) + "', with args beginning with: " + b.String()
+	return problem + ", with args beginning with: " + b.String()
 }
 
 // cString truncates s at its first NUL byte.

@@ -9,6 +9,9 @@ import (
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
+// valkeyCommand is the simulated command that only Valkey has.
+const valkeyCommand = "DELIFEQ"
+
 // TestShapesAreRedis compares the command tables with COMMAND on a real server.
 func TestShapesAreRedis(t *testing.T) {
 	named := map[string]flags{
@@ -25,7 +28,9 @@ func TestShapesAreRedis(t *testing.T) {
 		if len(info[9].([]any)) > 0 {
 			want.flags |= container
 		}
-		if got, ok := table[name]; !ok || got != want {
+		got, ok := table[name]
+		got.flags &^= recent | oldNoscript // see TestOldNodeRejectsWhatThatVersionLacks
+		if !ok || got != want {
 			t.Errorf("%s: %+v in the table, %+v in Redis", name, got, want)
 		}
 	}
@@ -38,13 +43,9 @@ func TestShapesAreRedis(t *testing.T) {
 			compare(sub.([]any), subcommands)
 		}
 	}
-	for _, version := range []string{needs.NewestRedis, needs.NewestValkey} {
-		conn := startServer(t, needs.Redis(t, version), epoch).dial(t)
-		for _, name := range newerCommandsOf(version) {
-			compare(conn.query(t, "COMMAND", "INFO", name).([]any)[0].([]any), commandSpecs)
-			reported++
-		}
-	}
+	valkey := startServer(t, needs.Redis(t, needs.NewestValkey), epoch).dial(t)
+	compare(valkey.query(t, "COMMAND", "INFO", valkeyCommand).([]any)[0].([]any), commandSpecs)
+	reported++
 	if reported != len(commandSpecs) || reportedSub != len(subcommands) || reported < 200 {
 		t.Errorf("%d commands and %d subcommands in the tables, %d and %d in Redis", len(commandSpecs), len(subcommands), reported, reportedSub)
 	}

@@ -141,6 +141,9 @@ func (n *node) mSetEx(peer *replyWriter, args []string) {
 			deadline = n.db.deadlines[pairs[i]]
 		}
 		n.store(pairs[i], pairs[i+1], deadline)
+		if deadline != 0 && deadline < n.wall().UnixMilli() {
+			n.remove(pairs[i])
+		}
 		if o.unit != "" { // in the reverse order of SET
 			n.changed(pairs[i], "expire")
 		}

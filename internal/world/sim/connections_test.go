@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,9 +45,6 @@ func (p *pair) gather(protocol string) *connGroup {
 		c.real, c.sim, c.heard = append(c.real, conn.(*net.TCPConn)), append(c.sim, s), append(c.heard, out)
 	}
 	for i := range members {
-		if protocol == "" { // the servers may differ in their versions
-			break
-		}
 		if d := c.do(i, "HELLO", protocol); d != "" {
 			p.t.Fatal(d)
 		}
@@ -73,6 +71,18 @@ func (c *connGroup) settle() {
 	}
 }
 
+// awaitFlush waits for the reply to a flush, which Redis leaves to another thread.
+func (c *connGroup) awaitFlush() {
+	flushing := regexp.MustCompile(`flags=\w*b.* cmd=flush`)
+	for isFlushing := true; isFlushing; c.settle() {
+		clients, err := c.conn.ask(encode([]string{"CLIENT", "LIST"}))
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		isFlushing = flushing.Match(clients)
+	}
+}
+
 // do sends a command on one connection to both sides, and returns any difference on any connection.
 func (c *connGroup) do(on int, args ...string) string {
 	c.compared++
@@ -84,9 +94,16 @@ func (c *connGroup) do(on int, args ...string) string {
 	c.heard[on].Write(f.reply)
 	c.node.deliver(nil, f.otherOutput)
 	c.settle()
+	isFlush := strings.HasPrefix(args[0], "FLUSH")
+	if isFlush {
+		c.awaitFlush()
+	}
 	return c.differ(fmt.Sprintf("%d: %.80q", on, args), func(s string) string {
-		replies, pushes := splitPushes(s)
-		return normalise(args, []byte(inOrder(replies))) + inOrder(pushes)
+		if isFlush { // its late reply follows the invalidation
+			replies, pushes := splitPushes(s)
+			return replies + pushes
+		}
+		return normalise(args, []byte(inOrder(s)))
 	})
 }
 
@@ -112,11 +129,17 @@ func (c *connGroup) differ(what string, normal func(string) string) string {
 	for i := range members {
 		want, got := normal(available(c.real[i])), normal(c.heard[i].String())
 		c.heard[i].Reset()
-		if want != got {
+		if !sameReply(want, got) {
 			return fmt.Sprintf("%s, connection %d:\n  Redis %q\n  sim   %q", what, i, want, got)
 		}
 	}
 	return ""
+}
+
+// forget discards what the connections have got, as after commands of the pair's own connection.
+func (c *connGroup) forget() {
+	c.settle()
+	c.differ("", func(string) string { return "" })
 }
 
 // available reads what has arrived, and waits for nothing.
@@ -154,9 +177,7 @@ func split(s string) (all []string) {
 	}
 }
 
-// splitPushes separates RESP3 pushes from replies. Redis 7.0 writes a push to the client that caused it at once:
-// before the reply, after it, or inside an EXEC reply. The sim node writes it after. The reply to
-// SUBSCRIBE looks like a push but counts as a reply.
+// splitPushes separates RESP3 pushes from replies. The reply to SUBSCRIBE looks like a push but counts as a reply.
 func splitPushes(s string) (replies, pushes string) {
 	in := bufio.NewReader(strings.NewReader(s))
 	var rest, aside bytes.Buffer

@@ -119,7 +119,7 @@ func TestSameRepliesAsNewerServers(t *testing.T) {
 				p := pairWith(t, startServer(t, needs.Redis(t, version), epoch, "--hz", "500"))
 				p.tolerates = func(args []string, real, simulated string) bool {
 					bothFail := strings.Contains("\n"+real, "\n-") && strings.Contains("\n"+simulated, "\n-")
-					return args[0] == "HELLO" || version == needs.NewestValkey && bothFail
+					return version == needs.NewestValkey && (bothFail || args[0] == "HELLO")
 				}
 				p.do("HELLO", protocol)
 				steps := rapid.SliceOfN(newerSteps(slices.Concat(commonCommands, own)), 20, 40)
@@ -148,7 +148,7 @@ func newerSteps(commands []command) *rapid.Generator[[]step] {
 			moves := []time.Duration{1, 2, 9, 10, 11, 99, 100, 101, 1000, 5000}
 			return []step{{Move: rapid.SampledFrom(moves).Draw(t, "move") * time.Millisecond}}
 		case 2:
-			return []step{{Args: append([]string{"EVAL", "return redis.pcall(unpack(ARGV))", "0"}, args...)}}
+			return []step{{Args: append([]string{"EVAL", callScript, "0"}, args...)}}
 		case 3:
 			return []step{{Args: []string{"MULTI"}}, {Args: args}, {Args: []string{"EXEC"}}}
 		}
@@ -212,14 +212,16 @@ func (p *pair) advance(wall time.Time) {
 	}
 }
 
-// awaitExpiry waits until the server has removed the expired fields. The node removes them at once.
+// awaitExpiry waits until the server has removed the expired fields. The node removes them at once. Redis
+// overlooks a field whose time HSETEX has shortened, until it is read.
 func (p *pair) awaitExpiry() {
 	const hasOverdue = `for _, key in ipairs(redis.call('KEYS', '*')) do
 		local isHash = redis.call('TYPE', key).ok == 'hash'
+		if isHash then redis.call('HMGET', key, unpack(ARGV)) end
 		if isHash and redis.call('HLEN', key) > #redis.call('HKEYS', key) then return 1 end
 	end return 0`
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
-		if reply, _ := p.conn.ask(encode([]string{"EVAL", hasOverdue, "0"})); string(reply) == ":0\r\n" {
+		if reply, _ := p.conn.ask(encode(append([]string{"EVAL", hasOverdue, "0"}, leaseFields...))); string(reply) == ":0\r\n" {
 			return
 		}
 	}
@@ -227,7 +229,7 @@ func (p *pair) awaitExpiry() {
 }
 
 func TestDigestsAreRedis(t *testing.T) {
-	p := pairWith(t, startServer(t, needs.Redis(t, needs.NewestRedis), epoch))
+	p := newPair(t)
 	text := make([]byte, 2200)
 	for i := range text {
 		text[i] = byte(i*i*31 + i/7)
@@ -270,7 +272,7 @@ func TestWaitAOFIsAsInRedis(t *testing.T) {
 
 // The newer commands send the keyspace notifications of Redis.
 func TestNotificationsOfNewerCommands(t *testing.T) {
-	c := pairWith(t, startServer(t, needs.Redis(t, needs.NewestRedis), epoch)).gather("")
+	c := newPair(t).gather("2")
 	d := c.do(0, "CONFIG", "SET", "notify-keyspace-events", "EA") + c.do(1, "PSUBSCRIBE", "*")
 	for line := range strings.Lines(`MSETEX 2 a 1 b 2 NX PX 5000
 		SET a 3 IFEQ 1 PX 9000

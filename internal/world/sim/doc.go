@@ -18,15 +18,17 @@
 //
 // # Differences from Redis
 //
-// The nodes have most commands of Redis 7.0 with 16 databases, and the lock commands of Redis 8.8 and Valkey 9.1.
+// The nodes have the common commands of Redis 8.8 with 16 databases, and the lock commands of Valkey 9.1. The tests
+// compare them with those servers. With [Config.OldRedis], the commands that remain still behave as in Redis 8.8.
 //
-//   - As in Redis 7.2 and later, WAIT covers only the writes of its own connection.
 //   - WAITAOF behaves as with "appendfsync everysec": a node that has not synced for a second does so at once, and
 //     otherwise at the next full second of the run.
 //   - A replica gets an exact copy of each consumer group of a stream, including its counters and idle times, and
 //     serves no blocking reads.
 //   - Scripts have cjson, cmsgpack, struct and bit. Lua errors do not name the variable, and the length of a table with
 //     holes may differ.
+//   - A floating-point number always has the fewest digits that identify it. Redis rarely picks other digits.
+//   - The reply to a flush precedes the invalidation that its own client gets.
 //   - HELLO, AUTH, CLIENT, INFO, ROLE, CONFIG GET, COMMAND and CLUSTER answer as a standalone server without a
 //     password. Statistics are constants, CLIENT KILL selects only by ID and TYPE, and COMMAND DOCS fails.
 //   - SET takes IFEQ, IFNE, IFDEQ and IFDNE, and there are DELEX, DIGEST, MSETEX and Valkey's DELIFEQ. No real server
@@ -34,11 +36,11 @@
 //   - HSETEX, HGETEX, HGETDEL, HPERSIST, HEXPIRE, HTTL and their relatives also take Valkey's options. A field is
 //     removed in its first millisecond after expiry, while a real HLEN or EXISTS may count it a little longer.
 //
-// These make a run unknown: geo commands, HyperLogLog, functions, modules, SORT, DUMP, OBJECT, MEMORY, INFO all,
-// BLMPOP, CONFIG SET (except notify-keyspace-events), scripts over five million steps, script features newer than 7.0
-// such as server.call and os.clock, and every command or option that the nodes do not know. What a client probes when
-// it connects is only rejected, as by Redis 8.8: SENTINEL, unknown subcommands of CLIENT, and unknown commands without
-// arguments.
+// These make a run unknown: geo commands, HyperLogLog, arrays, vector sets, functions, modules, SORT, DUMP, OBJECT,
+// MEMORY, INCREX, INFO all, BLMPOP, CONFIG SET (except notify-keyspace-events without n, m, o, c, S, T, I and V),
+// scripts over five million steps, os.clock and Valkey's server.call in scripts, and every command or option that the
+// nodes do not know. What a client probes when it connects is only rejected, as by Redis 8.8: SENTINEL, unknown
+// subcommands of CLIENT, and unknown commands without arguments.
 //
 // # Runs that differ
 //

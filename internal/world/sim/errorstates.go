@@ -16,7 +16,6 @@ type requestTraits struct {
 	some, every flags // the union and the intersection over all commands
 	keyed       bool  // it names keys
 	script      bool
-	queued      bool // it is to be queued in a transaction
 }
 
 // errorState is a state in which a server refuses some commands, with an error that begins with word.
@@ -29,7 +28,7 @@ type errorState struct {
 var errorStates = []errorState{
 	{"NOAUTH", func(o requestTraits) bool { return o.own&noauth == 0 }},
 	{"CLUSTERDOWN", func(o requestTraits) bool { return o.keyed }},
-	{"OOM", func(o requestTraits) bool { return o.some&denyoom != 0 || o.queued }}, // a queue takes memory
+	{"OOM", func(o requestTraits) bool { return o.some&denyoom != 0 }},
 	{"MISCONF", func(o requestTraits) bool { return o.some&write != 0 || o.name == "PING" }},
 	{"NOREPLICAS", func(o requestTraits) bool { return o.some&write != 0 }},
 	{"READONLY", func(o requestTraits) bool { return o.some&write != 0 }},
@@ -66,7 +65,7 @@ func (n *node) currentErrorState() int {
 
 // lookupCommand returns the spec of a request's command, and an error message if the request is invalid.
 func (n *node) lookupCommand(name string, args []string, nested bool) (c commandSpec, problem string) {
-	c, known := n.find(name, args)
+	c, known := n.find(name, args, nested)
 	if problem = c.problem(known, args, nested); problem == "" {
 		return c, ""
 	}
@@ -111,7 +110,6 @@ func (n *node) subscribedModeError(s *nodeSession, name string, args []string) s
 func (n *node) traitsOf(s *nodeSession, name string, args []string, c commandSpec) requestTraits {
 	f := n.flagsOf(name, args, c)
 	o := requestTraits{name: name, own: f, some: f, every: f, keyed: len(keysOf(name, args)) > 0, script: strings.HasPrefix(name, "EVAL")}
-	o.queued = s.tx.open && !unqueued[name]
 	if name != "EXEC" {
 		return o
 	}
@@ -151,9 +149,6 @@ func (n *node) flagsOf(name string, args []string, c commandSpec) flags {
 	return f
 }
 
-// unqueued are the commands that end a transaction.
-var unqueued = map[string]bool{"EXEC": true, "DISCARD": true, "QUIT": true, "RESET": true}
-
 // refusesCall returns the error, which a script can catch, for a command that the script calls, or "". A
 // script that has already written is not stopped halfway.
 func (n *node) refusesCall(name string, args []string, c commandSpec) string {
@@ -175,7 +170,7 @@ func (n *node) refusesCall(name string, args []string, c commandSpec) string {
 	case word == "MASTERDOWN" && c.flags&stale == 0:
 		return "ERR Can not execute the command on a stale replica"
 	case word == "CLUSTERDOWN" && keyed && strings.Contains(n.errReply, "slot"):
-		return "ERR Script attempted to access a non local key in a cluster node"
+		return "ERR Script attempted to access a slot not served"
 	case word == "CLUSTERDOWN" && keyed:
 		return "ERR Script attempted to execute a command while the cluster is down"
 	}

@@ -7,12 +7,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // errorCase brings a real server into a state in which it refuses commands.
@@ -112,7 +109,7 @@ func TestEveryCommandInEveryErrorState(t *testing.T) {
 	for _, tc := range errorCases {
 		t.Run(tc.word, func(t *testing.T) {
 			real := startRedis(t, epoch, tc.options...)
-			n, refused := tc.compare(t, real, everyCommand(append(newerCommands(), tc.skip...)))
+			n, refused := tc.compare(t, real, everyCommand(append(tc.skip, valkeyCommand)))
 			if refused < 50 {
 				t.Errorf("only %d commands were refused: the state was another", refused)
 			}
@@ -132,22 +129,6 @@ func TestEveryCommandInEveryErrorState(t *testing.T) {
 	}
 }
 
-// The same for the commands that Redis 7.0 lacks, in the states that need no option of that version.
-func TestNewerCommandsInErrorStates(t *testing.T) {
-	isOld := func(args []string) bool { return !slices.Contains(newerCommandsOf(needs.NewestRedis), args[0]) }
-	for _, tc := range errorCases {
-		if tc.options != nil {
-			continue
-		}
-		t.Run(tc.word, func(t *testing.T) {
-			real := startServer(t, needs.Redis(t, needs.NewestRedis), epoch)
-			if _, refused := tc.compare(t, real, slices.DeleteFunc(everyCommand(nil), isOld)); refused == 0 {
-				t.Error("no command was refused: the state was another")
-			}
-		})
-	}
-}
-
 // compare puts a server and a node into the state, and requires that they refuse the same requests.
 func (tc errorCase) compare(t *testing.T, real *realRedis, requests [][]string) (n *node, refused int) {
 	tc.begin(t, real, real.dial(t))
@@ -156,7 +137,7 @@ func (tc errorCase) compare(t *testing.T, real *realRedis, requests [][]string) 
 		text = fmt.Sprint(real.dial(t).query(t, tc.sample...))
 		return strings.HasPrefix(text, tc.word+" ")
 	})
-	n = nodeIn(t, text, real.isOld)
+	n = nodeIn(t, text)
 	for _, args := range requests {
 		want := strings.HasPrefix(fmt.Sprint(real.dial(t).query(t, args...)), text)
 		got := strings.HasPrefix(string(n.newSession("c1").feed(string(encode(args))).reply), "-"+text)

@@ -19,19 +19,9 @@ func expireHandler(name string) dataHandler {
 	return nil
 }
 
-// expireAt sets a key's deadline. A key exists up to and including its last millisecond. If that has
-// passed, the key is removed at once.
+// expireAt sets a key's deadline, or removes the key if that is not in the future. A key with a deadline exists up to
+// and including that millisecond.
 func (n *node) expireAt(key string, deadline int64) {
-	if deadline < n.wall().UnixMilli() {
-		n.remove(key)
-		return
-	}
-	n.db.deadlines[key] = deadline
-}
-
-// expireBy is expireAt for commands that only set a deadline. As in Redis, they remove the key even if
-// the deadline is the current millisecond.
-func (n *node) expireBy(key string, deadline int64) {
 	if deadline <= n.wall().UnixMilli() {
 		n.remove(key)
 		return
@@ -76,7 +66,7 @@ func (n *node) expireIn(peer *replyWriter, args []string) {
 		peer.WriteInt(0)
 		return
 	}
-	n.expireBy(key, at)
+	n.expireAt(key, at)
 	n.changed(key, n.aliveOr("expire", key))
 	peer.WriteInt(1)
 }

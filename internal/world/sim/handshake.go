@@ -24,17 +24,16 @@ func (n *node) hello(peer *replyWriter, args []string, _ bool) {
 			return
 		}
 	}
+	user, name := "default", peer.ClientName
 	for i := 2; i < len(args); i++ {
 		problem, more := "", len(args)-1-i
 		switch word := strings.ToUpper(args[i]); {
 		case word == "AUTH" && more >= 2:
-			if args[i+1] != "default" && !n.world.cfg.AnyPassword {
-				problem = errWrongPass
-			}
+			user = args[i+1]
 			i += 2
 		case word == "SETNAME" && more >= 1:
 			i++
-			problem = setName(peer, args[i])
+			name, problem = args[i], attributeError("Client names", args[i])
 		default:
 			problem = "ERR Syntax error in HELLO option '" + cString(args[i]) + "'"
 		}
@@ -43,6 +42,11 @@ func (n *node) hello(peer *replyWriter, args []string, _ bool) {
 			return
 		}
 	}
+	if user != "default" && !n.world.cfg.AnyPassword {
+		fail(peer, errWrongPass)
+		return
+	}
+	peer.ClientName = name
 	if version != 0 {
 		peer.Resp3 = version == 3
 	}
@@ -58,27 +62,42 @@ func (n *node) introduce(peer *replyWriter) {
 	if peer.Resp3 {
 		proto = 3
 	}
-	peer.WriteMapLen(7)
-	for _, word := range []any{
-		"server", "redis", "version", n.version().text, "proto", proto, "id", n.session.id,
-		"mode", "standalone", "role", role, "modules",
-	} {
-		if number, ok := word.(int); ok {
-			peer.WriteInt(number)
-		} else {
-			peer.WriteBulk(word.(string))
-		}
+	var modules []any
+	if !n.isOld() {
+		modules = append(modules, mapReply{"name", "vectorset", "ver", 1, "path", "", "args", []any{}})
 	}
-	peer.WriteLen(0)
+	writeReply(peer, mapReply{
+		"server", "redis", "version", n.version().text, "proto", proto, "id", n.session.id,
+		"mode", "standalone", "role", role, "modules", modules,
+	})
 }
 
-// setName sets a connection's name, or returns an error message if the name is invalid.
-func setName(peer *replyWriter, name string) (problem string) {
-	if strings.ContainsFunc(name, func(r rune) bool { return r < '!' || r > '~' }) {
-		return "ERR Client names cannot contain spaces, newlines or special characters."
+// attributeError returns the error for a value that CLIENT LIST could not show, or "".
+func attributeError(attribute, value string) string {
+	if strings.ContainsFunc(value, func(r rune) bool { return r < '!' || r > '~' }) {
+		return "ERR " + attribute + " cannot contain spaces, newlines or special characters."
 	}
-	peer.ClientName = name
 	return ""
+}
+
+// setAttribute sets an attribute of a connection and writes the reply, or returns an error message.
+func setAttribute(peer *replyWriter, field *string, attribute, value string) (problem string) {
+	if problem = attributeError(attribute, value); problem == "" {
+		*field = value
+		peer.WriteOK()
+	}
+	return problem
+}
+
+// setInfo implements CLIENT SETINFO.
+func (s *nodeSession) setInfo(peer *replyWriter, attribute, value string) (problem string) {
+	switch upper(attribute) {
+	case "LIB-NAME":
+		return setAttribute(peer, &s.libName, attribute, value)
+	case "LIB-VER":
+		return setAttribute(peer, &s.libVersion, attribute, value)
+	}
+	return "ERR Unrecognized option '" + cString(attribute) + "'"
 }
 
 func (n *node) auth(peer *replyWriter, args []string, _ bool) {
@@ -123,11 +142,9 @@ func (n *node) client(peer *replyWriter, args []string, _ bool) {
 	case "GETNAME":
 		writeValue(peer, peer.ClientName, peer.ClientName != "")
 	case "SETNAME":
-		if problem = setName(peer, args[2]); problem == "" {
-			peer.WriteOK()
-		}
-	case "SETINFO": // only CLIENT LIST would show it
-		peer.WriteOK()
+		problem = setAttribute(peer, &peer.ClientName, "Client names", args[2])
+	case "SETINFO":
+		problem = n.session.setInfo(peer, args[2], args[3])
 	case "NO-EVICT", "NO-TOUCH": // clients are never evicted, and keys not by their last use
 		if !strings.EqualFold(args[2], "ON") && !strings.EqualFold(args[2], "OFF") {
 			problem = errSyntax

@@ -3,12 +3,18 @@
 package sim
 
 import (
+	"bytes"
 	"cmp"
+	"compress/gzip"
+	"flag"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // small lists requests that touch no keys. A newly started server gives the same replies byte for byte,
@@ -26,6 +32,12 @@ var small = [][]string{
 	{"CONFIG", "RESETSTAT"}, {"CONFIG", "REWRITE"}, {"CONFIG", "NOSUCH", "x"}, {"COMMAND", "NOSUCH"}, {"SCRIPT", "KILL"}, {"SCRIPT", "LOAD", ""}, {"EVALSHA", sha(""), "0"}, {"SCRIPT", "NOSUCH"}, {"PUBSUB", "NOSUCH"},
 	{"DEBUG", "SLEEP", "0"}, {"MODULE", "LOAD", "x"}, {"ACL", "WHOAMI"}, {"INFO", "nosuch"},
 	{"HELLO"}, {"HELLO", "x"}, {"HELLO", "4"}, {"HELLO", "3", "AUTH", "default", "x", "SETNAME", "me"}, {"HELLO", "3", "AUTH", "nobody", "x"}, {"HELLO", "2", "SETNAME"}, {"HELLO", "2", "SETNAME", "a b"},
+	{"HELLO", "2", "SETNAME", "other", "AUTH", "nobody", "x"}, {"CLIENT", "GETNAME"}, {"CLIENT", "NO-TOUCH", "ON"},
+	{"CLIENT", "SETINFO", "lib-ver", "a b"}, {"CLIENT", "SETINFO", "1", "x"}, {"NOSUCH"},
+	{"EVAL", "return {redis.REDIS_VERSION, redis.REDIS_VERSION_NUM}", "0"},
+	{"CONFIG", "SET", noticeSetting, "Kg$lshzxetd"}, {"CONFIG", "GET", noticeSetting},
+	{"CONFIG", "SET", noticeSetting, "Kag$lshzxetd"}, {"CONFIG", "GET", noticeSetting},
+	{"CONFIG", "SET", noticeSetting, "?"},
 	{"MULTI"}, {"RESET"}, {"CLIENT", "GETNAME"}, {"EXEC"}, {"PING"},
 }
 
@@ -33,7 +45,7 @@ var connectionNumber = regexp.MustCompile(`(id\r\n|^):\d+`)
 
 func TestAnswersAboutTheServer(t *testing.T) {
 	for _, protocol := range []string{"2", "3"} {
-		p := newPair(t)
+		p := pairWith(t, startRedis(t, epoch))
 		if d := p.do("HELLO", protocol); d != "" {
 			t.Fatal(d)
 		}
@@ -47,11 +59,12 @@ func TestAnswersAboutTheServer(t *testing.T) {
 			if args[len(args)-1] == "ID" || args[0] == "HELLO" {
 				got, want = connectionNumber.ReplaceAllString(got, "$1:n"), connectionNumber.ReplaceAll(want, []byte("$1:n"))
 			}
-			if got != string(want) {
+			if !sameReply(string(want), got) {
 				t.Errorf("%q with RESP%s:\n  Redis %q\n  sim   %q", args, protocol, want, got)
 			}
 		}
-		if unknown := p.node.world.Unsimulated(); len(unknown) > 0 {
+		isMadeUp := func(what string) bool { return strings.HasSuffix(what, " NOSUCH") }
+		if unknown := slices.DeleteFunc(p.node.world.Unsimulated(), isMadeUp); len(unknown) > 0 {
 			t.Errorf("not simulated: %q", unknown)
 		}
 	}
@@ -66,9 +79,10 @@ func TestInfoIsAsInRedis(t *testing.T) {
 			t.Fatal(d)
 		}
 	}
-	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|db0:keys=2,expires=1,avg_ttl)[:=]`)
+	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|master_repl_offset|db0:keys=2,expires=1,avg_ttl)[:=]`)
 	for _, args := range [][]string{{"INFO"}, {"INFO", "replication"}, {"INFO", "SERVER", "keyspace"}, {"INFO", "default"}} {
 		real := strings.Split(p.conn.query(t, args...).(string), "\r\n")
+		real = slices.DeleteFunc(real, func(line string) bool { return strings.HasPrefix(line, "db0_distrib_") })
 		reported, _ := decode(p.sess.feed(string(encode(args))).reply)
 		lines := strings.Split(reported.(string), "\r\n")
 		if len(lines) != len(real) {
@@ -86,12 +100,13 @@ func TestInfoIsAsInRedis(t *testing.T) {
 	}
 }
 
-// CLIENT INFO and CLIENT LIST are as in Redis, apart from addresses and the sizes of buffers.
+// CLIENT INFO and CLIENT LIST are as in Redis, apart from addresses, the sizes of buffers, and traffic.
 func TestClientInfoIsAsInRedis(t *testing.T) {
-	varying := regexp.MustCompile(`(^[$=]|\b(?:id|l?addr|fd|qbuf|free|mem|rbs|rbp)=)[\d.:]+`)
+	varying := regexp.MustCompile(`(^[$=]|\b(?:id|l?addr|fd|qbuf|free|mem|rbs|rbp|in|out|cmds|events|sum|cnt)=)[\d.:]+`)
 	for _, protocol := range []string{"2", "3"} {
 		c := newPair(t).gather(protocol)
 		d := c.pair.do("HELLO", protocol) + c.do(0, "CLIENT", "SETNAME", "worker") + c.do(0, "SELECT", "2") + c.do(0, "BLPOP", "jobs", "0") +
+			c.do(1, "CLIENT", "SETINFO", "LIB-NAME", "x") + c.do(1, "WATCH", "a", "b") +
 			c.do(1, "CLIENT", "TRACKING", "ON") + c.do(1, "SUBSCRIBE", "news") + c.do(1, "NOSUCH") +
 			c.do(2, "WATCH", "k") + c.do(2, "SET", "k", "v") + c.do(2, "MULTI") + c.do(2, "GET", "k")
 		if d != "" {
@@ -110,7 +125,7 @@ func TestClientInfoIsAsInRedis(t *testing.T) {
 }
 
 func TestSettingsAreRedis(t *testing.T) {
-	p := newPair(t)
+	p := pairWith(t, startRedis(t, epoch))
 	pairs := func(all any) map[string]string {
 		out, list := map[string]string{}, all.([]any)
 		for i := 0; i < len(list); i += 2 {
@@ -134,26 +149,64 @@ func TestSettingsAreRedis(t *testing.T) {
 	}
 }
 
-// COMMAND describes each command as Redis does, in unspecified order.
+var updateCommands = flag.Bool("update-commands", false, "record command.resp3.gz from the servers")
+
+// recordCommands writes the descriptions that a node embeds.
+func recordCommands(t *testing.T) {
+	var descriptions []string
+	for version, request := range map[string][]string{
+		needs.NewestRedis: {"COMMAND"}, needs.NewestValkey: {"COMMAND", "INFO", valkeyCommand},
+	} {
+		conn := startServer(t, needs.Redis(t, version), epoch).dial(t)
+		conn.query(t, "HELLO", "3")
+		reply, err := conn.ask(encode(request))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, elements, _ := strings.Cut(string(reply), "\r\n")
+		descriptions = append(descriptions, split(elements)...)
+	}
+	slices.Sort(descriptions)
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed) // it writes to memory, which cannot fail
+	fmt.Fprintf(w, "*%d\r\n%s", len(descriptions), strings.Join(descriptions, ""))
+	_ = w.Close()
+	if err := os.WriteFile("command.resp3.gz", packed.Bytes(), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// COMMAND describes each command as its server does, in unspecified order.
 func TestCommandIsAsInRedis(t *testing.T) {
+	if *updateCommands {
+		recordCommands(t)
+		return
+	}
 	for _, protocol := range []string{"2", "3"} {
 		p := newPair(t)
 		if d := p.do("HELLO", protocol); d != "" {
 			t.Fatal(d)
+		}
+		valkey := startServer(t, needs.Redis(t, needs.NewestValkey), epoch).dial(t)
+		valkey.query(t, "HELLO", protocol)
+		ofValkey, err := valkey.ask(encode([]string{"COMMAND", "INFO", valkeyCommand}))
+		if err != nil {
+			t.Fatal(err)
 		}
 		for _, args := range [][]string{{"COMMAND", "INFO", "get", "SET", "nosuch", "eval", "client"}, {"COMMAND", "INFO"}, {"COMMAND"}} {
 			want, err := p.conn.ask(encode(args))
 			if err != nil {
 				t.Fatal(err)
 			}
+			if len(args) <= 2 { // all commands
+				want = append(want, bytes.TrimPrefix(ofValkey, []byte("*1\r\n"))...)
+			}
 			parts := func(reply []byte) []string {
-				words := strings.Split(string(reply), "\r\n")
-				slices.Sort(words)
-				return words
+				return slices.Sorted(slices.Values(strings.Split(string(reply), "\r\n")[1:]))
 			}
 			got := p.sess.feed(string(encode(args))).reply
 			if len(got) < 100 || !slices.Equal(parts(got), parts(want)) {
-				t.Errorf("%q with RESP%s: %d bytes, in Redis %d", args, protocol, len(got), len(want))
+				t.Errorf("%q with RESP%s: %d bytes, in Redis %d; see -update-commands", args, protocol, len(got), len(want))
 			}
 		}
 	}

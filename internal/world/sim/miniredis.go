@@ -105,6 +105,10 @@ func (n *node) overrideMiniredis(peer *replyWriter, name string, args []string) 
 		case !ok:
 			problem = errPositive
 		}
+	case "ZRANK", "ZREVRANK":
+		if len(args) > 4 {
+			problem = wrongArity(name)
+		}
 	case "HINCRBYFLOAT":
 		problem = n.hashIncrError(args[1], args[2], args[3])
 	case "GETRANGE":

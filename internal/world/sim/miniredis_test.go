@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 )
 
 // syntax is the grammar of the commands on keys. K is a key, S a string, I an integer, F a float, P a
@@ -27,8 +29,8 @@ var syntax = []string{
 	"ZADD K ?NX|XX ?GT|LT ?CH ?INCR F,S*", "ZCARD K", "ZCOUNT K F F", "ZDIFF I K* ?WITHSCORES", "ZDIFFSTORE K I K*", "ZINCRBY K F S", "ZINTER I K* ?WEIGHTS,F ?AGGREGATE,MIN|AGGREGATE,MAX ?WITHSCORES",
 	"ZINTERCARD I K* ?LIMIT,I", "ZINTERSTORE K I K* ?WEIGHTS,F,F ?AGGREGATE,SUM|AGGREGATE,x", "ZLEXCOUNT K L L", "ZMPOP I K* MIN|MAX ?COUNT,I", "ZMSCORE K S*", "ZPOPMAX K ?I", "ZPOPMIN K ?I",
 	"ZRANGE K I I ?BYSCORE ?REV ?LIMIT,I,I ?WITHSCORES", "ZRANGE K L L BYLEX ?REV ?LIMIT,I,I ?WITHSCORES", "ZRANGEBYLEX K L L ?LIMIT,I,I", "ZRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I",
-	"ZRANK K S", "ZREM K S*", "ZREMRANGEBYLEX K L L", "ZREMRANGEBYRANK K I I", "ZREMRANGEBYSCORE K F F", "ZREVRANGE K I I ?WITHSCORES", "ZREVRANGEBYLEX K L L ?LIMIT,I,I",
-	"ZREVRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I", "ZREVRANK K S", "ZSCAN K I ?MATCH,P ?COUNT,I", "ZSCORE K S", "ZUNION I K* ?WEIGHTS,F,F ?WITHSCORES", "ZUNIONSTORE K I K* ?AGGREGATE,MAX",
+	"ZRANK K S ?WITHSCORE|x ?x", "ZREM K S*", "ZREMRANGEBYLEX K L L", "ZREMRANGEBYRANK K I I", "ZREMRANGEBYSCORE K F F", "ZREVRANGE K I I ?WITHSCORES", "ZREVRANGEBYLEX K L L ?LIMIT,I,I",
+	"ZREVRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I", "ZREVRANK K S ?WITHSCORE", "ZSCAN K I ?MATCH,P ?COUNT,I", "ZSCORE K S", "ZUNION I K* ?WEIGHTS,F,F ?WITHSCORES", "ZUNIONSTORE K I K* ?AGGREGATE,MAX",
 }
 
 // drawn lists commands whose reply is random or depends on the order of a hash table.
@@ -40,12 +42,14 @@ var store = [][]string{
 }
 
 // TestEveryCommandOnKeys compares each simulated command with a real server, with all options, with
-// invalid arguments, and on keys of every type.
+// invalid arguments, and on keys of every type. It also compares the notifications and the invalidations that others get.
 func TestEveryCommandOnKeys(t *testing.T) {
+	elsewhere := slices.Concat(commonCommands, ownCommands[needs.NewestRedis], ownCommands[needs.NewestValkey])
 	for name := range commandSpecs {
 		simulated := miniredisCommands[name] || ownDataHandler(name) != nil
 		tried := slices.ContainsFunc(slices.Concat(syntax, streamSyntax), func(s string) bool { return strings.HasPrefix(s+" ", name+" ") })
-		if simulated && !tried && !slices.Contains(drawn, name) && !slices.Contains(newerCommands(), name) {
+		tried = tried || slices.ContainsFunc(elsewhere, func(c command) bool { return c.name == name })
+		if simulated && !tried && !slices.Contains(drawn, name) {
 			t.Errorf("%s is not tried", name)
 		}
 	}
@@ -53,6 +57,12 @@ func TestEveryCommandOnKeys(t *testing.T) {
 		t.Run("RESP"+protocol, func(t *testing.T) {
 			p, r := newPair(t), rand.New(rand.NewPCG(1, 2))
 			if d := p.do("HELLO", protocol); d != "" {
+				t.Fatal(d)
+			}
+			c := p.gather("3")
+			defer c.scatter()
+			if d := c.do(0, "HELLO", protocol) + c.do(0, "CONFIG", "SET", noticeSetting, "EA") +
+				c.do(1, "PSUBSCRIBE", "*") + c.do(2, "CLIENT", "TRACKING", "ON"); d != "" {
 				t.Fatal(d)
 			}
 			for _, form := range syntax {
@@ -64,10 +74,11 @@ func TestEveryCommandOnKeys(t *testing.T) {
 								t.Fatal(d)
 							}
 						}
+						c.forget()
 					}
 					key := []string{"str", "num", "list", "set", "hash", "zset", "zset2", "ttl", "stream", "none"}[r.IntN(10)]
 					args := ask(r, form, key)
-					d := p.do(args...)
+					d := c.do(2, "TYPE", key) + c.do(0, args...)
 					if d == "" {
 						d = p.do("TYPE", key)
 					}

@@ -54,9 +54,8 @@ func newHub(t *testing.T) *hub {
 	return h
 }
 
-// advance moves both clocks and expires the keys that are due before any client runs.
-// Otherwise a client's command races with Redis's background cycle, and a client that
-// tracks with NOLOOP is notified only if the cycle wins.
+// advance moves both clocks and expires the keys that are due before any client runs. Otherwise a client's own
+// command would expire them, and a client that tracks with NOLOOP would not be notified.
 func (h *hub) advance(d time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -146,7 +145,7 @@ func (m *mirror) Write(b []byte) (int, error) {
 	m.mu.Lock()
 	m.asked = append(m.asked, request{strings.ReplaceAll(string(b), "\r\n", " "), replyBytes(&m.sim)})
 	m.mu.Unlock()
-	sent := misspelledProbes.Replace(wholeInfo.Replace(string(b)))
+	sent := wholeInfo.Replace(string(b))
 	m.feed(sent)
 	_, err := m.server.Write([]byte(sent))
 	m.catchUp()
@@ -155,11 +154,6 @@ func (m *mirror) Write(b []byte) (int, error) {
 
 // wholeInfo narrows what ioredis asks on each connection to a part without figures of the machine.
 var wholeInfo = strings.NewReplacer(string(encode([]string{"info"})), string(encode([]string{"info", "cluster"})))
-
-// misspelledProbes misspells what Spring tries before it falls back to scripts. The node has these commands and the
-// server does not, so both now refuse them. Other tests compare them with a newer server.
-var misspelledProbes = strings.NewReplacer(
-	"\r\nIFEQ\r\n", "\r\nIFQQ\r\n", "\r\nDELEX\r\n", "\r\nDELQQ\r\n")
 
 // catchUp waits until the server's output is as long as the node's, but for at most a second, since the
 // two may differ.

@@ -9,7 +9,7 @@ import (
 // notify-keyspace-events Ex. A restart clears that setting.
 
 // noticeClasses are the classes of events that A stands for.
-const noticeClasses = "g$lshzxetd"
+const noticeClasses = "g$lshzxetda"
 
 // parseNotices parses the setting and normalizes it as Redis does.
 func parseNotices(s string) (set string, ok bool) {

@@ -62,12 +62,12 @@ func upper(word string) string {
 type header struct {
 	mark             byte
 	least, most      int64
-	tooLong, invalid string
+	tooLong, invalid string // tooLong is empty if Redis keeps waiting for the end of the line
 }
 
 var (
 	arrayHeader = &header{'*', math.MinInt64, math.MaxInt32, "too big mbulk count string", "invalid multibulk length"}
-	bulkHeader  = &header{'$', 0, maxBulk, "too big bulk count string", "invalid bulk length"}
+	bulkHeader  = &header{'$', 0, maxBulk, "", "invalid bulk length"}
 )
 
 // parse parses the header at the start of b. Like Redis, it ignores the byte after "\r".
@@ -77,7 +77,7 @@ func (h *header) parse(b string) (n int64, rest string, ok bool, err error) {
 	}
 	end := strings.IndexByte(b[:min(len(b), maxInline+1)], '\r')
 	switch {
-	case end < 0 && len(b) > maxInline:
+	case end < 0 && len(b) > maxInline && h.tooLong != "":
 		return 0, b, false, protocolError(h.tooLong)
 	case end < 0 || end+2 > len(b):
 		return 0, b, false, nil

@@ -34,7 +34,7 @@ func TestRequestsAreParsedAsByRedis(t *testing.T) {
 			_ = conn.Conn.(*net.TCPConn).CloseWrite()
 			want, _ = io.ReadAll(conn)
 		}
-		if string(got) != string(want) {
+		if !sameReply(string(want), string(got)) {
 			t.Errorf("%.60q:\n  Redis %.100q\n  sim   %.100q", request, want, got)
 		}
 	}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/internal/world/sim/redislua"
 )
 
 // The SCAN commands iterate over a hash table a few entries at a time. An entry that exists throughout
@@ -28,14 +26,9 @@ type scanOptions struct {
 
 func parseScan(cursor string, words []string, ofKeys bool) (o scanOptions, problem string) {
 	o.count = 10
-	digits, negative := strings.CutPrefix(cursor, "-")
-	place, err := strconv.ParseUint(digits, 10, 64)
-	if err != nil && cursor != "" {
+	var ok bool
+	if o.cursor, ok = unsigned(cursor); !ok {
 		return o, "ERR invalid cursor"
-	}
-	o.cursor = place
-	if negative { // in C it wraps around to a very large number
-		o.cursor = -place
 	}
 	for i := 0; i < len(words); i += 2 {
 		word, more := strings.ToUpper(words[i]), i+1 < len(words)
@@ -83,11 +76,11 @@ func (n *node) scanKeys(peer *replyWriter, args []string) {
 	writeScan(peer, next, found, false)
 }
 
-// The limits, in entries and in bytes per entry, up to which Redis encodes a hash, a sorted set or a set
-// of integers compactly. A scan returns such a key in one page.
+// The limits, in entries and in bytes per entry, up to which Redis encodes a hash, a sorted set, a set or a set of
+// integers compactly. A scan returns such a key in one page.
 const (
-	smallHash, smallZset, smallSet = 512, 128, 512
-	smallValue                     = 64
+	smallHash, smallZset, smallSet, smallIntSet = 512, 128, 128, 512
+	smallValue                                  = 64
 )
 
 // scanMembers implements HSCAN, SSCAN and ZSCAN.
@@ -120,14 +113,14 @@ func (n *node) scanMembers(peer *replyWriter, args []string) {
 	case "zset":
 		most = smallZset
 		for m, score := range s.zset {
-			all = append(all, entry{name: m, value: redislua.FormatG(score, 17)})
+			all = append(all, entry{name: m, value: formatDouble(score)})
 		}
 	default:
-		most = smallSet
+		most = smallIntSet
 		for _, m := range s.set {
 			all = append(all, entry{name: m})
 			if _, number := integer(m); !number {
-				most = 0
+				most = smallSet
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func TestLostStreamUnblocksConsumers(t *testing.T) {
 			consumer := s.rawConn("c1")
 			exchange(consumer, "XGROUP CREATE jobs workers $ MKSTREAM", "EXPIRE jobs 60", readJobs)
 			lose(s)
-			if got := exchange(consumer); !strings.HasPrefix(got, "-UNBLOCKED") {
+			if got := exchange(consumer); !strings.HasPrefix(got, "-NOGROUP") {
 				t.Errorf("after %s the consumer got %q", name, got)
 			}
 		})

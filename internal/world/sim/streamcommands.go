@@ -45,8 +45,8 @@ type addOptions struct {
 	pairs           []string
 }
 
-// newerTrimOptions are those of Redis 8.
-var newerTrimOptions = []string{"KEEPREF", "DELREF", "ACKED", "IDMP", "IDMPAUTO"}
+// unsimulatedAddOptions concern consumer groups and idempotent producers.
+var unsimulatedAddOptions = []string{"KEEPREF", "DELREF", "ACKED", "IDMP", "IDMPAUTO"}
 
 func (n *node) parseAddOptions(args []string) (o addOptions, problem string) {
 	name := upper(args[0])
@@ -59,7 +59,7 @@ func (n *node) parseAddOptions(args []string) (o addOptions, problem string) {
 			o.limit, problem = nonNegative(rest[1], "ERR The LIMIT argument must be >= 0.")
 			hasLimit = true
 			rest = rest[2:]
-		case slices.Contains(newerTrimOptions, word):
+		case slices.Contains(unsimulatedAddOptions, word):
 			problem = n.world.recordUnsimulated(name + " " + word)
 		case name == "XTRIM":
 			problem = errSyntax
@@ -285,6 +285,8 @@ func (n *node) xsetid(args []string) (reply any, problem string) {
 		return nil, problem
 	case s == nil:
 		return nil, errNoKey
+	case id.before(s.maxDeleted):
+		return nil, "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id"
 	case id.before(s.newest().id):
 		return nil, "ERR The ID specified in XSETID is smaller than the target stream top item"
 	case added >= 0 && added < s.length:

@@ -8,10 +8,22 @@ import (
 // consumerGroup is a consumer group of a stream. As in Redis, changes to it are not changes to the key
 // for WATCH and client tracking.
 type consumerGroup struct {
-	lastID  streamID         // of the last entry delivered
-	read    int64            // the position of that entry, or unknownPosition
-	pending []pendingEntry   // ordered by ID
-	seen    map[string]int64 // consumer -> wall clock in ms
+	lastID  streamID            // of the last entry delivered
+	read    int64               // the position of that entry, or unknownPosition
+	pending []pendingEntry      // ordered by ID
+	seen    map[string]activity // by consumer
+}
+
+// activity has the wall-clock times, in ms, of a consumer's latest request and of the latest one that got it an entry.
+type activity struct{ asked, served int64 }
+
+// neverServed stands for no time in [activity].
+const neverServed = -1
+
+// activate records that a consumer's latest request has got it an entry.
+func (g *consumerGroup) activate(consumer string) {
+	asked := g.seen[consumer].asked
+	g.seen[consumer] = activity{asked, asked}
 }
 
 // pendingEntry is an entry that was delivered and not acknowledged.
@@ -59,7 +71,11 @@ const unknownPosition = -1
 func (s *stream) position(id streamID) int64 {
 	first := s.oldest().id
 	switch {
-	case s.added == 0, id == s.lastID, s.length == 0 && id.before(s.lastID):
+	case s.added == 0, s.length == 0 && !s.lastID.before(id):
+		return s.added
+	case id != minStreamID && id.before(s.maxDeleted):
+		return unknownPosition
+	case id == s.lastID:
 		return s.added
 	case first.before(id), !s.maxDeleted.before(first):
 		return unknownPosition
@@ -71,7 +87,7 @@ func (s *stream) position(id streamID) int64 {
 
 // hasGapFrom reports whether XDEL may have removed an entry from an ID on.
 func (s *stream) hasGapFrom(id streamID) bool {
-	return s.length > 0 && !s.maxDeleted.before(id) && !s.maxDeleted.before(s.oldest().id)
+	return s.length > 0 && s.maxDeleted != minStreamID && !s.maxDeleted.before(id)
 }
 
 // groupAt returns a group and its stream.
@@ -86,12 +102,15 @@ func (n *node) groupAt(key, name string) (s *stream, g *consumerGroup, problem s
 	return s, s.groups[name], ""
 }
 
-// touchConsumer records a consumer's activity, and creates it if it is new.
-func (n *node) touchConsumer(key string, g *consumerGroup, consumer string) {
-	if _, exists := g.seen[consumer]; !exists {
+// touchConsumer records a consumer's request. It creates the consumer if it is new, and reports whether it was.
+func (n *node) touchConsumer(key string, g *consumerGroup, consumer string) (isNew bool) {
+	a, exists := g.seen[consumer]
+	if !exists {
+		a.served = neverServed
 		n.notify(key, "xgroup-createconsumer")
 	}
-	g.seen[consumer] = n.wall().UnixMilli()
+	g.seen[consumer] = activity{n.wall().UnixMilli(), a.served}
+	return !exists
 }
 
 func noSuchGroup(key, name string) string {
@@ -159,7 +178,7 @@ func (n *node) xgroup(args []string) (reply any, problem string) {
 		return nil, errStreamID
 	}
 	s.groups[name].lastID = id
-	s.groups[name].read = read
+	s.groups[name].read = min(read, s.added)
 	n.notify(key, "xgroup-setid")
 	return okReply{}, ""
 }
@@ -181,7 +200,7 @@ func (n *node) createGroup(key, name, start string, read int64) (problem string)
 	if start == "$" {
 		id = s.lastID
 	}
-	s.groups[name] = &consumerGroup{lastID: id, read: read, seen: map[string]int64{}}
+	s.groups[name] = &consumerGroup{lastID: id, read: min(read, s.added), seen: map[string]activity{}}
 	n.notify(key, "xgroup-create")
 	return ""
 }

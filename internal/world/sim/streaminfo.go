@@ -27,7 +27,13 @@ func (n *node) xinfo(args []string) (reply any, problem string) {
 
 func (g *consumerGroup) consumersInfo(now int64) (rows []any) {
 	for _, name := range g.consumers() {
-		rows = append(rows, mapReply{"name", name, "pending", len(g.pendingOf(name)), "idle", max(now-g.seen[name], 0)})
+		a, inactive := g.seen[name], int64(neverServed)
+		if a.served != neverServed {
+			inactive = now - a.served
+		}
+		rows = append(rows, mapReply{
+			"name", name, "pending", len(g.pendingOf(name)), "idle", max(now-a.asked, 0), "inactive", inactive,
+		})
 	}
 	return rows
 }
@@ -46,8 +52,11 @@ func (s *stream) progress(g *consumerGroup) mapReply {
 	if g.read != unknownPosition {
 		read = g.read
 	}
-	position := g.read
-	if s.added == 0 || position == unknownPosition || s.hasGapFrom(g.lastID) {
+	position, first := g.read, s.oldest().id
+	switch {
+	case s.length == 0, g.lastID.before(first) && s.maxDeleted.before(first):
+		position = s.added - s.length
+	case position == unknownPosition || s.hasGapFrom(g.lastID):
 		position = s.position(g.lastID)
 	}
 	if position != unknownPosition {
@@ -62,6 +71,8 @@ func (s *stream) info(args []string) (reply any, problem string) {
 		"length", s.length, "radix-tree-keys", len(s.blocks), "radix-tree-nodes", radixNodes(s.blocks, 0),
 		"last-generated-id", s.lastID, "max-deleted-entry-id", s.maxDeleted, "entries-added", s.added,
 		"recorded-first-entry-id", s.oldest().id,
+		"idmp-duration", 100, "idmp-maxsize", 100, // the default settings; idempotent producers are not simulated
+		"pids-tracked", 0, "iids-tracked", 0, "iids-added", 0, "iids-duplicates", 0,
 	}
 	count := int64(10)
 	switch options := args[3:]; {
@@ -103,9 +114,12 @@ func (g *consumerGroup) pendingInfo(count int64) mapReply {
 		for _, p := range firstPending(pending, count) {
 			rows = append(rows, []any{p.id, p.deliveredAt, p.deliveries})
 		}
-		consumers = append(consumers, mapReply{"name", name, "seen-time", g.seen[name], "pel-count", len(pending), "pending", rows})
+		consumers = append(consumers, mapReply{
+			"name", name, "seen-time", g.seen[name].asked, "active-time", g.seen[name].served,
+			"pel-count", len(pending), "pending", rows,
+		})
 	}
-	return mapReply{"pel-count", len(g.pending), "pending", all, "consumers", consumers}
+	return mapReply{"pel-count", len(g.pending), "nacked-count", 0, "pending", all, "consumers", consumers}
 }
 
 // firstPending returns at most count entries, or all if count is 0.

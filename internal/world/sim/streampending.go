@@ -138,13 +138,13 @@ func (c *claim) parseOptions(args []string, now int64) (problem string) {
 }
 
 // transfer gives an entry to the claiming consumer, and returns its part of the reply.
-func (n *node) transfer(c claim, g *consumerGroup, e streamEntry, deliveries int64) any {
+func (c claim) transfer(g *consumerGroup, e streamEntry, deliveries int64) any {
 	if c.deliveries >= 0 {
 		deliveries = c.deliveries
 	} else if !c.justID {
 		deliveries++
 	}
-	n.touchConsumer(c.key, g, c.consumer)
+	g.activate(c.consumer)
 	g.setPending(pendingEntry{e.id, c.consumer, c.deliveredAt, deliveries})
 	if c.justID {
 		return e.id
@@ -169,6 +169,7 @@ func (n *node) xclaim(args []string) (reply any, problem string) {
 	if g.lastID.before(c.lastID) {
 		g.lastID = c.lastID
 	}
+	n.touchConsumer(c.key, g, c.consumer)
 	var claimed []any
 	for _, id := range ids {
 		e, exists := s.entry(id)
@@ -176,9 +177,9 @@ func (n *node) xclaim(args []string) (reply any, problem string) {
 		case !exists:
 			g.acknowledge(id)
 		case pending && g.pending[i].isIdle(now, c.minIdle):
-			claimed = append(claimed, n.transfer(c, g, e, g.pending[i].deliveries))
+			claimed = append(claimed, c.transfer(g, e, g.pending[i].deliveries))
 		case !pending && c.force:
-			claimed = append(claimed, n.transfer(c, g, e, 1))
+			claimed = append(claimed, c.transfer(g, e, 1))
 		}
 	}
 	return claimed, ""
@@ -214,6 +215,7 @@ func (n *node) xautoclaim(args []string) (reply any, problem string) {
 	if problem != "" {
 		return nil, problem
 	}
+	n.touchConsumer(c.key, g, c.consumer)
 	var claimed, deleted []any
 	start, _ := g.search(r.start)
 	for attempts, p := range slices.Clone(g.pending[start:]) {
@@ -224,7 +226,7 @@ func (n *node) xautoclaim(args []string) (reply any, problem string) {
 			g.acknowledge(p.id)
 			deleted = append(deleted, p.id)
 		case p.isIdle(now, c.minIdle):
-			claimed = append(claimed, n.transfer(c, g, e, p.deliveries))
+			claimed = append(claimed, c.transfer(g, e, p.deliveries))
 		}
 	}
 	return []any{minStreamID, claimed, deleted}, ""

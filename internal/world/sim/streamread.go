@@ -20,9 +20,6 @@ type streamRead struct {
 // undelivered stands for the ID ">" of XREADGROUP.
 var undelivered = maxStreamID
 
-// blockedReadCount limits the reply to a read that has waited and has no COUNT.
-const blockedReadCount = 1000
-
 // streamReadKeys returns the keys of XREAD or XREADGROUP.
 func streamReadKeys(args []string) []string {
 	for i := 1; i < len(args); i++ {
@@ -44,7 +41,7 @@ func (n *node) parseStreamRead(args []string, nested bool) (r *streamRead, probl
 	needsGroup := upper(args[0]) == "XREADGROUP"
 	for i := 1; i < len(args) && problem == ""; i++ {
 		switch word, rest := upper(args[i]), args[i+1:]; {
-		case word == "BLOCK" && len(rest) > 0 && nested:
+		case word == "BLOCK" && len(rest) > 0 && nested && !n.admitsNewer():
 			problem = "ERR " + args[0] + " command is not allowed with BLOCK option from scripts"
 		case word == "BLOCK" && len(rest) > 0:
 			r.blocks = true
@@ -64,12 +61,12 @@ func (n *node) parseStreamRead(args []string, nested bool) (r *streamRead, probl
 			i += 2
 		case word == "NOACK":
 			r.noAck = true
-		case word == "CLAIM" && needsGroup: // newer than Redis 7.0
+		case word == "CLAIM" && needsGroup:
 			problem = n.world.recordUnsimulated("XREADGROUP CLAIM")
 		case word != "STREAMS" || len(rest) == 0:
 			problem = errSyntax
 		case len(rest)%2 == 1:
-			problem = "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified."
+			problem = unbalancedStreams(needsGroup)
 		case needsGroup && !r.grouped:
 			problem = "ERR Missing GROUP option for XREADGROUP"
 		default:
@@ -80,16 +77,32 @@ func (n *node) parseStreamRead(args []string, nested bool) (r *streamRead, probl
 	return nil, cmp.Or(problem, errSyntax)
 }
 
+func unbalancedStreams(isGrouped bool) string {
+	command, ids := "xread", "ID, '+', or '$'"
+	if isGrouped {
+		command, ids = "xreadgroup", "ID or '>'"
+	}
+	return "ERR Unbalanced '" + command + "' list of streams: for each stream key an " + ids + " must be specified."
+}
+
+// readable returns the stream of one key of a read, or nil if there is none.
+func (n *node) readable(r *streamRead, key string) (s *stream, problem string) {
+	if s, problem = n.streamAt(key); problem != "" || !r.grouped {
+		return s, problem
+	}
+	if _, _, problem = n.groupAt(key, r.group); problem != "" {
+		return nil, problem + " in XREADGROUP with GROUP option"
+	}
+	return s, ""
+}
+
 // resolveIDs checks the keys of a read, and sets where it starts in each.
 func (n *node) resolveIDs(r *streamRead, ids []string) (problem string) {
 	r.after = make([]streamID, len(ids))
 	for i, key := range r.keys {
-		s, problem := n.streamAt(key)
+		s, problem := n.readable(r, key)
 		if problem != "" {
 			return problem
-		}
-		if _, _, problem := n.groupAt(key, r.group); r.grouped && problem != "" {
-			return problem + " in XREADGROUP with GROUP option"
 		}
 		switch id, ok := parseStreamID(ids[i], 0); {
 		case ok:
@@ -98,13 +111,14 @@ func (n *node) resolveIDs(r *streamRead, ids []string) (problem string) {
 			r.after[i] = undelivered
 		case ids[i] == ">":
 			return "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option."
-		case ids[i] == "+" && !r.grouped: // newer than Redis 7.0
+		case ids[i] == "+" && !r.grouped:
 			return n.world.recordUnsimulated("XREAD with the ID +")
-		case ids[i] != "$":
+		case ids[i] != "$" && ids[i] != "+":
 			return errStreamID
 		case r.grouped:
-			return "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer " +
-				"by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set."
+			return "ERR The " + ids[i] + " ID is meaningless in the context of XREADGROUP: you want to read the " +
+				"history of this consumer by specifying a proper ID, or use the > ID to get new messages. " +
+				"The " + ids[i] + " ID would just return an empty result set."
 		case s != nil:
 			r.after[i] = s.lastID
 		}
@@ -112,36 +126,45 @@ func (n *node) resolveIDs(r *streamRead, ids []string) (problem string) {
 	return ""
 }
 
-// xread implements XREAD and XREADGROUP. Inside a transaction it never blocks.
+// xread implements XREAD and XREADGROUP. In a script or a transaction, it never blocks.
 func (n *node) xread(peer *replyWriter, args []string, nested bool) {
 	name := upper(args[0])
-	n.remember(commandSpecs[name], streamReadKeys(args), nested)
+	n.remember(n.session, commandSpecs[name], streamReadKeys(args))
 	r, problem := n.parseStreamRead(args, nested)
 	if problem != "" {
 		fail(peer, problem)
 		return
 	}
-	var found mapReply
+	switch found := n.readStreams(r); {
+	case found != nil:
+		writeStreams(peer, found)
+	case !r.blocks || nested || n.session.executing:
+		writeNullArray(peer)
+	case n.replica:
+		n.unsimulated(peer, "XREAD BLOCK on a replica")
+	default:
+		n.hold(&waiter{s: n.session, name: name, args: args, keys: r.keys, until: r.until, read: r})
+	}
+}
+
+// readStreams returns the keys that have something for a read, each followed by its entries.
+func (n *node) readStreams(r *streamRead) (found mapReply) {
 	for i, key := range r.keys {
-		switch s := n.db.streams[key]; {
+		s := n.db.streams[key]
+		isWritten := r.grouped && n.touchConsumer(key, s.groups[r.group], r.consumer)
+		before := len(found)
+		switch {
 		case s == nil:
 		case r.grouped && r.after[i] != undelivered:
 			found = append(found, key, n.readPending(r, i))
 		case r.cursor(s, i).before(s.newest().id):
 			found = append(found, key, n.readNew(r, i))
 		}
+		if isWritten || r.grouped && len(found) > before {
+			n.written = append(n.written, n.id(key))
+		}
 	}
-	switch {
-	case found != nil:
-		writeStreams(peer, found)
-	case !r.blocks || n.session.executing:
-		writeNullArray(peer)
-	case n.replica:
-		n.unsimulated(peer, "XREAD BLOCK on a replica")
-	default:
-		r.count = cmp.Or(r.count, blockedReadCount)
-		n.hold(&waiter{s: n.session, name: name, args: args, keys: r.keys, until: r.until, read: r})
-	}
+	return found
 }
 
 // cursor returns the ID after which the entries of the i-th key are new to the reader.
@@ -159,9 +182,9 @@ func (n *node) readNew(r *streamRead, i int) []streamEntry {
 	if !r.grouped {
 		return entries
 	}
-	g := n.beginDelivery(r, r.keys[i])
+	g := s.groups[r.group]
 	for _, e := range entries {
-		if g.read != unknownPosition && !s.hasGapFrom(e.id) {
+		if g.read != unknownPosition && !g.lastID.before(s.oldest().id) && !s.hasGapFrom(g.lastID) {
 			g.read++
 		} else {
 			g.read = s.position(e.id)
@@ -169,6 +192,7 @@ func (n *node) readNew(r *streamRead, i int) []streamEntry {
 		g.lastID = e.id
 		if !r.noAck {
 			g.setPending(pendingEntry{e.id, r.consumer, n.wall().UnixMilli(), 1})
+			g.activate(r.consumer)
 		}
 	}
 	return entries
@@ -176,7 +200,7 @@ func (n *node) readNew(r *streamRead, i int) []streamEntry {
 
 // readPending delivers the consumer's pending entries of the i-th key again.
 func (n *node) readPending(r *streamRead, i int) (entries []streamEntry) {
-	g := n.beginDelivery(r, r.keys[i])
+	g := n.db.streams[r.keys[i]].groups[r.group]
 	pending := slices.DeleteFunc(g.pendingOf(r.consumer), func(p pendingEntry) bool { return !r.after[i].before(p.id) })
 	for _, p := range firstPending(pending, r.count) {
 		e, exists := n.db.streams[r.keys[i]].entry(p.id)
@@ -188,27 +212,25 @@ func (n *node) readPending(r *streamRead, i int) (entries []streamEntry) {
 	return entries
 }
 
-// beginDelivery returns the reader's group, and marks it for replication.
-func (n *node) beginDelivery(r *streamRead, key string) *consumerGroup {
-	g := n.db.streams[key].groups[r.group]
-	n.touchConsumer(key, g, r.consumer)
-	n.written = append(n.written, n.id(key))
-	return g
-}
-
-// wakeReader answers a blocked read if a key has new entries, or has lost the reader's group.
-func (n *node) wakeReader(w *waiter, key string) {
-	r, s := w.read, n.db.streams[key]
-	switch i := slices.Index(r.keys, key); {
-	case r.grouped && s == nil:
-		n.answer(w, func(peer *replyWriter) { fail(peer, "UNBLOCKED the stream key no longer exists") })
-	case r.grouped && s.groups[r.group] == nil:
-		n.answer(w, func(peer *replyWriter) {
-			fail(peer, "NOGROUP the consumer group this client was blocked on no longer exists")
-		})
-	case s != nil && r.cursor(s, i).before(s.lastID):
-		n.answer(w, func(peer *replyWriter) { writeStreams(peer, mapReply{key, n.readNew(r, i)}) })
+// wakeReader repeats a blocked read after a change of a key. If it finds nothing, it waits behind the other readers.
+func (n *node) wakeReader(w *waiter, changed string) {
+	r := w.read
+	if !r.grouped && n.db.streams[changed] == nil {
+		return
 	}
+	n.remember(w.s, commandSpecs[w.name], r.keys)
+	for _, key := range r.keys {
+		if _, problem := n.readable(r, key); problem != "" {
+			n.answer(w, func(peer *replyWriter) { fail(peer, problem) })
+			return
+		}
+	}
+	if found := n.readStreams(r); found != nil {
+		n.answer(w, func(peer *replyWriter) { writeStreams(peer, found) })
+		return
+	}
+	n.release(w.s)
+	n.hold(w)
 }
 
 // writeStreams writes keys with their entries: a map in RESP3, and an array of pairs in RESP2.

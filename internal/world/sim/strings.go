@@ -127,8 +127,7 @@ func (n *node) deadline(command, unit, expire string) (at int64, problem string)
 	return at, ""
 }
 
-// store sets a string with a deadline, or with none if it is zero. If the deadline has passed, the key
-// is removed.
+// store sets a string with a deadline, or with none if it is zero.
 func (n *node) store(key, value string, deadline int64) {
 	if t := n.db.Type(key); t != "" && t != "string" {
 		n.remove(key)
@@ -136,7 +135,7 @@ func (n *node) store(key, value string, deadline int64) {
 	_ = n.db.Set(key, value) // cannot fail: the key is absent or a string
 	delete(n.db.deadlines, key)
 	if deadline != 0 {
-		n.expireAt(key, deadline)
+		n.db.deadlines[key] = deadline
 	}
 }
 
@@ -243,8 +242,14 @@ func (n *node) set(peer *replyWriter, args []string) {
 	if o.keep {
 		deadline = n.db.deadlines[key]
 	}
-	n.store(key, value, deadline)
-	n.wasSet(key, o.unit != "")
+	switch isOver := o.unit != "" && deadline <= n.wall().UnixMilli(); {
+	case !isOver:
+		n.store(key, value, deadline)
+		n.wasSet(key, o.unit != "")
+	case n.db.Exists(key):
+		n.remove(key)
+		n.changed(key, "del")
+	}
 	if !o.get {
 		peer.WriteOK()
 	}
@@ -281,7 +286,7 @@ func (n *node) getEx(peer *replyWriter, args []string) {
 			fail(peer, problem)
 			return
 		}
-		n.expireBy(args[1], deadline)
+		n.expireAt(args[1], deadline)
 		n.changed(args[1], n.aliveOr("expire", args[1]))
 	}
 	if _, set := n.db.deadlines[args[1]]; set && o.persist {

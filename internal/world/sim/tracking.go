@@ -25,15 +25,10 @@ func (t *tracking) remembers() bool {
 	return t.on && (t.mode != "OPTIN" || t.caching) && (t.mode != "OPTOUT" || !t.caching)
 }
 
-// remember records that the current session has read keys. A read by a script counts for all the keys
-// that the script declared.
-func (n *node) remember(c commandSpec, keys []string, nested bool) {
-	s := n.session
+// remember records that a session, or a script that it runs, has read keys.
+func (n *node) remember(s *nodeSession, c commandSpec, keys []string) {
 	if s == nil || !s.tracking.remembers() || c.flags&reads == 0 {
 		return
-	}
-	if nested {
-		keys = s.declared
 	}
 	for _, key := range keys {
 		if !slices.Contains(n.readers[key], s) {

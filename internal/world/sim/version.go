@@ -1,17 +1,12 @@
 package sim
 
-import (
-	"strings"
-	"sync"
-)
-
 // version is a release of Redis, as INFO, HELLO and scripts report it.
 type version struct {
 	text   string
 	number int // REDIS_VERSION_NUM
 }
 
-// A node is the current version, unless [Config.OldRedis] is set.
+// A node behaves as the current version. With [Config.OldRedis] it reports the old one, and rejects what that lacks.
 var (
 	currentVersion = version{"8.8.0", 0x080800}
 	oldVersion     = version{"7.0.15", 0x07000f}
@@ -26,29 +21,18 @@ func (n *node) version() version {
 	return currentVersion
 }
 
-// newerCommandNames are the simulated commands that the old version lacks.
-var newerCommandNames = sync.OnceValue(func() map[string]bool {
-	names := map[string]bool{}
-	for _, c := range unpackCommands(recordedNewer) {
-		names[strings.ToUpper(c.name)] = true
-	}
-	return names
-})
-
-// newerSubcommands are the simulated subcommands that the old version lacks. They change no data.
-var newerSubcommands = map[string]commandSpec{
-	"CLIENT|NO-TOUCH": {3, 0, 0, 0, noscript | loading | stale},
-	"CLIENT|SETINFO":  {4, 0, 0, 0, noscript | loading | stale},
-}
-
-// find is the function [find] for the node's version.
-func (n *node) find(name string, args []string) (c commandSpec, known bool) {
+// find is the function [find] for the node's version. nested is true if a script calls the command.
+func (n *node) find(name string, args []string, nested bool) (c commandSpec, known bool) {
 	c, known = find(name, args)
 	switch {
-	case known && newerCommandNames()[name]:
-		return c, n.admitsNewer()
-	case !known && len(args) > 1 && !n.isOld():
-		c, known = newerSubcommands[name+"|"+upper(args[1])]
+	case c.flags&recent != 0 && name == "CLIENT": // most clients send these when they connect, and ignore an error
+		known = !n.isOld()
+	case c.flags&recent != 0:
+		known = n.admitsNewer()
+	case c.flags&oldNoscript != 0 && nested && !n.admitsNewer():
+		c.flags |= noscript
+	case (name == "ZRANK" || name == "ZREVRANK") && len(args) > 3 && !n.admitsNewer(): // WITHSCORE
+		c.arity = 3
 	}
 	return c, known
 }
@@ -59,5 +43,5 @@ func (n *node) admitsNewer() bool {
 	return !n.isOld()
 }
 
-// UsedNewerCommands reports whether a client has sent a simulated command or option that Redis 7.0 lacks.
+// UsedNewerCommands reports whether a client has sent a command or an option that Redis 7.0 lacks.
 func (w *World) UsedNewerCommands() bool { return w.usedNewer.Load() }

@@ -37,10 +37,8 @@ func (n *node) waitForDisks(peer *replyWriter, args []string, nested bool) {
 	if mayWait := !nested && !s.executing; mayWait && local == 1 && !n.hasSynced(s.wroteAt) {
 		n.syncIfIdle()
 	}
-	w := &waiter{
-		s: s, name: "WAITAOF", args: args, until: until,
-		local: int(local), replicas: int(replicas), change: s.wroteChange, wroteAt: s.wroteAt,
-	}
+	w := &waiter{s: s, name: "WAITAOF", args: args, until: until, local: int(local), replicas: int(replicas)}
+	w.wroteAt, w.change = s.awaitedWrite(nested)
 	if nested || s.executing || w.isSatisfied() {
 		w.writeFinalReply(peer)
 		return

@@ -5,13 +5,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/holdfast-io/holdfast/internal/world/sim/redislua"
 )
 
-// Sorted sets are implemented by miniredis. This file corrects two differences from Redis 7.0: miniredis
-// parses numbers more leniently, and it formats scores in the shortest form, as Redis does only from
-// 7.2.
+// Sorted sets are implemented by miniredis. This file corrects two differences from Redis: miniredis parses
+// numbers more leniently, and it formats scores differently.
 
 // integersAt gives the positions of the integer arguments of sorted-set commands.
 var integersAt = map[string][]int{
@@ -129,7 +126,8 @@ func (n *node) zset(peer *replyWriter, name string, args []string) {
 		fail(peer, problem)
 		return
 	}
-	if !answersScores(name, args) {
+	at := scoresOf(name, args)
+	if at.step == 0 {
 		n.runMiniredis(peer, strict)
 		return
 	}
@@ -137,31 +135,38 @@ func (n *node) zset(peer *replyWriter, name string, args []string) {
 	n.scratchPeer.Resp3 = peer.Resp3
 	n.runMiniredis(n.scratchPeer, strict)
 	n.scratchPeer.Flush()
-	every := 1
-	if name != "ZMSCORE" && name != "ZSCORE" && name != "ZINCRBY" && name != "ZADD" {
-		every = 2 // a member before each score
-	}
 	reply := n.scratch.Bytes()
 	// In RESP3 a member and its score are a pair; miniredis pairs some.
 	single := len(args) == 2 && strings.HasPrefix(name, "ZPOP") // without a count there is one member, and no pair
 	_, elements, _ := bytes.Cut(reply, []byte("\r\n"))
 	isFlat := bytes.HasPrefix(elements, []byte("$"))
-	pairs := peer.Resp3 && every == 2 && !single && isFlat
+	pairs := peer.Resp3 && at == afterMembers && !single && isFlat
 	if peer.Resp3 {
-		every = 0
+		at = scorePositions{}
 	}
-	peer.WriteRaw(longScores(reply, every, pairs))
+	peer.WriteRaw(reformatScores(reply, at, pairs))
 }
 
-// answersScores reports whether the reply contains scores.
-func answersScores(name string, args []string) bool {
-	switch name {
-	case "ZSCORE", "ZINCRBY", "ZMSCORE", "ZPOPMIN", "ZPOPMAX":
-		return true
-	case "ZADD":
-		return anyIs(args, "INCR")
+// scorePositions are the positions of the scores among the strings of a RESP2 reply, counted from 1. The zero value
+// has none.
+type scorePositions struct{ first, step int }
+
+var afterMembers = scorePositions{2, 2}
+
+func (p scorePositions) has(i int) bool { return p.step > 0 && i >= p.first && (i-p.first)%p.step == 0 }
+
+// scoresOf returns where the reply to a request has scores.
+func scoresOf(name string, args []string) scorePositions {
+	switch {
+	case name == "ZSCORE", name == "ZINCRBY", name == "ZMSCORE", name == "ZADD" && anyIs(args, "INCR"),
+		strings.HasSuffix(name, "RANK") && anyIs(args, "WITHSCORE"):
+		return scorePositions{1, 1}
+	case name == "ZMPOP": // the key comes first
+		return scorePositions{3, 2}
+	case name == "ZPOPMIN", name == "ZPOPMAX", anyIs(args, "WITHSCORES"):
+		return afterMembers
 	}
-	return anyIs(args, "WITHSCORES")
+	return scorePositions{}
 }
 
 func anyIs(args []string, word string) bool {
@@ -173,10 +178,9 @@ func anyIs(args []string, word string) bool {
 	return false
 }
 
-// longScores reformats the scores in a reply with 17 digits. In RESP2, the scores are the bulk strings
-// whose position is a multiple of every. In RESP3, every is 0 and scores have their own type. If pairs
-// is set, a flat RESP3 reply is grouped into pairs.
-func longScores(reply []byte, every int, pairs bool) string {
+// reformatScores reformats the scores in a reply: the strings at the given positions, and in RESP3 the doubles. If
+// pairs is set, a flat RESP3 reply is grouped into pairs.
+func reformatScores(reply []byte, at scorePositions, pairs bool) string {
 	var out strings.Builder
 	for bulks := 0; ; {
 		end := bytes.Index(reply, []byte("\r\n"))
@@ -198,14 +202,14 @@ func longScores(reply []byte, every int, pairs bool) string {
 		}
 		switch {
 		case line[0] == ',':
-			out.WriteString("," + longScore(line[1:]) + "\r\n")
+			out.WriteString("," + reformatScore(line[1:]) + "\r\n")
 		case size < 0:
 			out.WriteString(line + "\r\n")
 		default:
 			value := string(rest[:size])
 			rest = rest[size+2:]
-			if every > 0 && bulks%every == 0 {
-				value = longScore(value)
+			if at.has(bulks) {
+				value = reformatScore(value)
 			}
 			out.WriteString("$" + strconv.Itoa(len(value)) + "\r\n" + value + "\r\n")
 		}
@@ -213,10 +217,10 @@ func longScores(reply []byte, every int, pairs bool) string {
 	}
 }
 
-func longScore(s string) string {
+func reformatScore(s string) string {
 	v, err := strconv.ParseFloat(s, 64)
 	if err != nil {
 		return s
 	}
-	return redislua.FormatG(v, 17)
+	return formatDouble(v)
 }

@@ -177,11 +177,9 @@ func (t *translator) expression(at *ast.Expr) {
 			*at = withPosition(&ast.IdentExpr{Value: shortcut(key.Value)}, e)
 			return
 		}
-		if _, later := laterGlobals[of]; later {
-			if key, ok := e.Key.(*ast.StringExpr); ok {
-				*at = withPosition(&ast.IdentExpr{Value: laterMember(of, key.Value)}, e)
-				return
-			}
+		if key, ok := e.Key.(*ast.StringExpr); ok && of == valkeyGlobal {
+			*at = withPosition(&ast.IdentExpr{Value: valkeyMember(key.Value)}, e)
+			return
 		}
 		t.expression(&e.Object)
 		t.expression(&e.Key)

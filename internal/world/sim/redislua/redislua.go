@@ -1,4 +1,4 @@
-// Package redislua provides the Lua environment of Redis 7.0 on top of gopher-lua: the cjson, cmsgpack,
+// Package redislua provides the Lua environment of Redis 8.8 on top of gopher-lua: the cjson, cmsgpack,
 // struct and bit libraries, Redis's random numbers, and its conversions between numbers and strings.
 // Each behaves as on a real server, including its errors; the differential test in package sim compares
 // them with one.
@@ -64,6 +64,7 @@ func Open(L *lua.LState, server Server) *Library {
 		"null": Null, "_NAME": lua.LString("cjson"), "_VERSION": lua.LString("2.1.0"),
 	})
 	lib.add("bit", bitLibrary, nil)
+	lib.add("os", nil, nil)
 	lib.add("struct", structLibrary, nil)
 	lib.add("cmsgpack", packLibrary, map[string]lua.LValue{
 		"_NAME": lua.LString("cmsgpack"), "_VERSION": lua.LString("lua-cmsgpack 0.4.0"),

@@ -29,7 +29,7 @@ func (lib *Library) seal() {
 	})
 	slices.Sort(names)
 	for _, name := range names {
-		lib.watchLaterFields(name, inner.RawGetString(name).(*lua.LTable))
+		lib.watchUnsimulatedFields(name, inner.RawGetString(name).(*lua.LTable))
 		inner.RawSetString(name, lib.readOnlyProxy(inner.RawGetString(name).(*lua.LTable)))
 	}
 	for _, name := range shortcuts {
