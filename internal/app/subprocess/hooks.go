@@ -46,9 +46,8 @@ func InstallHooks(dir string) (*Hooks, error) {
 	return h, err
 }
 
-// jvmOptions suit a JVM that lives for a moment. By default ThreadLocalRandom is seeded from the
-// clock, so that a worker that starts late could not be a copy.
-const jvmOptions = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.util.secureRandomSeed=true"
+// jvmOptions suit a JVM that lives for a moment.
+const jvmOptions = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
 
 // isRuntimeNotice reports whether the JVM has printed a line because of the options set here.
 func isRuntimeNotice(line string) bool {

@@ -15,10 +15,6 @@ import (
 )
 
 const (
-	// warmUpLead is how long before a run an adapter starts, by its own clock. It exceeds the longest
-	// possible warm-up.
-	warmUpLead = time.Hour
-
 	warmUpName = "warm-up"
 	warmUpTTL  = 2 * time.Second
 	// The number of locks that a warm-up opens, and of acquires on each.
@@ -87,7 +83,8 @@ func (f *File) original(ctx context.Context, nth int, warmUp bool) (*virtual.Ori
 	l := f.lockOutsideRun(client)
 	nodes := world.Endpoints(client)
 	program := l.inVirtualTime(nodes, warmUpNetwork, lastWarmUpNetwork, runNetwork)
-	program.Seed, program.Behind, program.Stopped = int64(nth+1), warmUpLead, ctx.Err
+	program.SetClient(nth)
+	program.Stopped = ctx.Err
 	if f.inContainers {
 		program.Env = append(program.Env, containerEnvironment(nth)...)
 	}

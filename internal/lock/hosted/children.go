@@ -62,13 +62,6 @@ func (c *children) prepare(ctx context.Context, locks int) error {
 	return nil
 }
 
-const (
-	// startupLead is how long before a run a child starts, by its own clock. It may take half of that.
-	startupLead = time.Hour
-	// startupGap separates the starts, because a package may seed its generator with the time.
-	startupGap = 1234567 * time.Nanosecond
-)
-
 // original starts the nth child and suspends it when it is ready. It must be called inside a bubble.
 func (c *children) original(ctx context.Context, nth int) (*virtual.Original, error) {
 	epoch := time.Now() // the same in every bubble
@@ -77,13 +70,14 @@ func (c *children) original(ctx context.Context, nth int) (*virtual.Original, er
 	if err != nil {
 		return nil, err
 	}
-	program.Seed, program.Behind, program.Stopped = int64(nth+1), startupLead+time.Duration(nth)*startupGap, ctx.Err
+	program.SetClient(nth)
+	program.Stopped = ctx.Err
 	if l.process, err = program.Start(); err != nil {
 		return nil, err
 	}
 	defer l.process.Close()
 	// The call also loads the code of the messages, which each copy would do otherwise.
-	if _, err := l.callWithin(startupLead/2, request{Verb: hello, Env: &environment{}}); err != nil {
+	if _, err := l.callWithin(virtual.StartupLead/2, request{Verb: hello, Env: &environment{}}); err != nil {
 		return nil, err
 	}
 	return l.process.Keep(epoch, virtual.CopiesAreEnabled())

@@ -169,9 +169,10 @@ func forkExec(path string, args []string, dir string, env []string, inherited []
 }
 
 // jvmOptions turn off the counters for jstat, a memory-mapped file that copies would share, and the
-// timers that wake an idle JVM five times a second.
+// timers that wake an idle JVM five times a second. They also seed ThreadLocalRandom and SplittableRandom from the
+// system. By default the clock seeds them, so that a worker that starts late could not be a copy.
 const jvmOptions = "-XX:-UsePerfData -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions " +
-	"-XX:GuaranteedSafepointInterval=0"
+	"-XX:GuaranteedSafepointInterval=0 -Djava.util.secureRandomSeed=true"
 
 // newerJVMOptions are unknown to old JDKs. Java 8 ignores them only in the variable that it reads after jvmOptions.
 const newerJVMOptions = "-XX:AsyncDeflationInterval=0"
@@ -193,6 +194,9 @@ func (p *Program) environment(files preloadFiles) []string {
 		env = append(env, name+"="+strings.TrimSpace(before+" "+suffix))
 	}
 	add("NODE_OPTIONS", `--require "`+strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(files.script)+`"`) // node supports no other escapes
+	if !strings.ContainsAny(files.rubyScript, " \t\n") {                                                   // RUBYOPT has no quotes
+		add("RUBYOPT", "-r"+files.rubyScript)
+	}
 	add("JAVA_TOOL_OPTIONS", jvmOptions)
 	add("_JAVA_OPTIONS", newerJVMOptions)
 	if p.Application == nil { // no thread may wait for a stopped compiler, and this overrides -Xbatch

@@ -20,15 +20,16 @@ var sources embed.FS
 //go:embed library/flags
 var flags string
 
-// The files in the library's directory. Node needs a script as well, because it does not get
-// all its randomness from the C library.
+// The files in the library's directory. Node and Ruby need a script as well, because they do not get
+// all their randomness from the C library.
 const (
-	libraryFile = "turns.so"
-	scriptFile  = "node.js"
+	libraryFile    = "turns.so"
+	scriptFile     = "node.js"
+	rubyScriptFile = "ruby.rb"
 )
 
-// installedFiles are those, and what the script loads.
-var installedFiles = []string{"esbuild.js", scriptFile, libraryFile}
+// installedFiles are those, and what node's script loads.
+var installedFiles = []string{"esbuild.js", scriptFile, rubyScriptFile, libraryFile}
 
 //go:embed library/server/sources
 var serverSources string

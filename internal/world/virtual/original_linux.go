@@ -23,6 +23,7 @@ type Original struct {
 
 	child child
 	spent bool
+	skew  time.Duration // see [Program.SetClient]
 	// root is the first checkpoint of an application, and start stands in for its processes until they are copied.
 	root  *checkpoint
 	start step
@@ -67,7 +68,7 @@ func (p *Process) Keep(at time.Time, copies bool) (*Original, error) {
 	if !p.kept {
 		return nil, cmp.Or(p.failure, errGone)
 	}
-	o := &Original{child: p.child}
+	o := &Original{child: p.child, skew: p.skew}
 	var err error
 	if copies {
 		o.Obstacle, err = p.askObstacle(o.child.control, answer{order: orderKeep})

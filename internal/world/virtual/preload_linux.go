@@ -15,8 +15,9 @@ import (
 
 // preloadFiles has the paths of the files that a program loads at startup.
 type preloadFiles struct {
-	library string // for LD_PRELOAD
-	script  string // for node's --require
+	library    string // for LD_PRELOAD
+	script     string // for node's --require
+	rubyScript string // for ruby's -r
 }
 
 // loaders are the dynamic loaders of glibc and musl. Each changes with its C library.
@@ -59,7 +60,7 @@ func findBuild(b build) (preloadFiles, error) {
 			path, err = loadable(filepath.Join(dir, libraryFile))
 		}
 		if err == nil || errors.Is(err, ErrUnable) {
-			return preloadFiles{library: path, script: filepath.Join(dir, scriptFile)}, err
+			return preloadFiles{path, filepath.Join(dir, scriptFile), filepath.Join(dir, rubyScriptFile)}, err
 		}
 		failures = append(failures, err.Error())
 	}

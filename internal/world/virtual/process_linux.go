@@ -59,6 +59,7 @@ func (p Program) Start() (*Process, error) {
 	case p.Application != nil:
 		err = r.startFamily()
 	case p.From != nil:
+		r.Behind -= p.From.skew
 		r.child, err = p.From.copy()
 	default:
 		r.child, err = startChild(func(far [socketCount]int) (int, error) { return p.spawn(files, far) })
