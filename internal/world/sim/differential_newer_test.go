@@ -220,8 +220,9 @@ func (p *pair) awaitExpiry() {
 		if isHash then redis.call('HMGET', key, unpack(ARGV)) end
 		if isHash and redis.call('HLEN', key) > #redis.call('HKEYS', key) then return 1 end
 	end return 0`
+	request := encode(append([]string{"EVAL", hasOverdue, "0"}, leaseFields...))
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
-		if reply, _ := p.conn.ask(encode(append([]string{"EVAL", hasOverdue, "0"}, leaseFields...))); string(reply) == ":0\r\n" {
+		if reply, _ := p.conn.ask(request); string(reply) == ":0\r\n" {
 			return
 		}
 	}

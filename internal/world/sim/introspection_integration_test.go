@@ -79,7 +79,8 @@ func TestInfoIsAsInRedis(t *testing.T) {
 			t.Fatal(d)
 		}
 	}
-	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|master_repl_offset|db0:keys=2,expires=1,avg_ttl)[:=]`)
+	moment := regexp.MustCompile(`^(tcp_port|server_time_usec|uptime_in_seconds|uptime_in_days|` +
+		`master_repl_offset|db0:keys=2,expires=1,avg_ttl)[:=]`)
 	for _, args := range [][]string{{"INFO"}, {"INFO", "replication"}, {"INFO", "SERVER", "keyspace"}, {"INFO", "default"}} {
 		real := strings.Split(p.conn.query(t, args...).(string), "\r\n")
 		real = slices.DeleteFunc(real, func(line string) bool { return strings.HasPrefix(line, "db0_distrib_") })
@@ -206,7 +207,8 @@ func TestCommandIsAsInRedis(t *testing.T) {
 			}
 			got := p.sess.feed(string(encode(args))).reply
 			if len(got) < 100 || !slices.Equal(parts(got), parts(want)) {
-				t.Errorf("%q with RESP%s: %d bytes, in Redis %d; see -update-commands", args, protocol, len(got), len(want))
+				t.Errorf("%q with RESP%s: %d bytes, in Redis %d; see -update-commands",
+					args, protocol, len(got), len(want))
 			}
 		}
 	}

@@ -52,7 +52,8 @@ func TestNodesKnowTheirReplicas(t *testing.T) {
 func TestNoAnswerIsInvented(t *testing.T) {
 	s := nodeIn(t, "").newSession("c1")
 	for _, args := range [][]string{
-		{"CONFIG", "SET", noticeSetting, "KEn"}, {"CONFIG", "SET", noticeSetting, "KEo"}, {"COMMAND", "INFO", "config|get"},
+		{"CONFIG", "SET", noticeSetting, "KEn"}, {"CONFIG", "SET", noticeSetting, "KEo"},
+		{"COMMAND", "INFO", "config|get"},
 		{"XADD", "s", "ACKED", "*", "f", "v"}, {"XREAD", "STREAMS", "s", "+"}, {"XREADGROUP", "GROUP", "g", "c", "CLAIM", "1", "STREAMS", "s", ">"},
 	} {
 		if got := string(s.feed(string(encode(args))).reply); !strings.HasPrefix(got, "-ERR the simulator does not know ") {

@@ -29,8 +29,10 @@ var syntax = []string{
 	"ZADD K ?NX|XX ?GT|LT ?CH ?INCR F,S*", "ZCARD K", "ZCOUNT K F F", "ZDIFF I K* ?WITHSCORES", "ZDIFFSTORE K I K*", "ZINCRBY K F S", "ZINTER I K* ?WEIGHTS,F ?AGGREGATE,MIN|AGGREGATE,MAX ?WITHSCORES",
 	"ZINTERCARD I K* ?LIMIT,I", "ZINTERSTORE K I K* ?WEIGHTS,F,F ?AGGREGATE,SUM|AGGREGATE,x", "ZLEXCOUNT K L L", "ZMPOP I K* MIN|MAX ?COUNT,I", "ZMSCORE K S*", "ZPOPMAX K ?I", "ZPOPMIN K ?I",
 	"ZRANGE K I I ?BYSCORE ?REV ?LIMIT,I,I ?WITHSCORES", "ZRANGE K L L BYLEX ?REV ?LIMIT,I,I ?WITHSCORES", "ZRANGEBYLEX K L L ?LIMIT,I,I", "ZRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I",
-	"ZRANK K S ?WITHSCORE|x ?x", "ZREM K S*", "ZREMRANGEBYLEX K L L", "ZREMRANGEBYRANK K I I", "ZREMRANGEBYSCORE K F F", "ZREVRANGE K I I ?WITHSCORES", "ZREVRANGEBYLEX K L L ?LIMIT,I,I",
-	"ZREVRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I", "ZREVRANK K S ?WITHSCORE", "ZSCAN K I ?MATCH,P ?COUNT,I", "ZSCORE K S", "ZUNION I K* ?WEIGHTS,F,F ?WITHSCORES", "ZUNIONSTORE K I K* ?AGGREGATE,MAX",
+	"ZRANK K S ?WITHSCORE|x ?x",
+	"ZREM K S*", "ZREMRANGEBYLEX K L L", "ZREMRANGEBYRANK K I I", "ZREMRANGEBYSCORE K F F", "ZREVRANGE K I I ?WITHSCORES", "ZREVRANGEBYLEX K L L ?LIMIT,I,I",
+	"ZREVRANGEBYSCORE K F F ?WITHSCORES ?LIMIT,I,I", "ZREVRANK K S ?WITHSCORE",
+	"ZSCAN K I ?MATCH,P ?COUNT,I", "ZSCORE K S", "ZUNION I K* ?WEIGHTS,F,F ?WITHSCORES", "ZUNIONSTORE K I K* ?AGGREGATE,MAX",
 }
 
 // drawn lists commands whose reply is random or depends on the order of a hash table.
@@ -42,7 +44,7 @@ var store = [][]string{
 }
 
 // TestEveryCommandOnKeys compares each simulated command with a real server, with all options, with
-// invalid arguments, and on keys of every type. It also compares the notifications and the invalidations that others get.
+// invalid arguments, and on keys of every type. It also compares what other connections are notified of.
 func TestEveryCommandOnKeys(t *testing.T) {
 	elsewhere := slices.Concat(commonCommands, ownCommands[needs.NewestRedis], ownCommands[needs.NewestValkey])
 	for name := range commandSpecs {
