@@ -46,13 +46,17 @@ func (s *stage) Begin(strike func()) error {
 	strike()
 	for i, m := range s.members {
 		s.OnCancel(m.Name, m.Cancel)
+		if i > 0 { // a constructor may seed a generator with the time
+			time.Sleep(time.Nanosecond)
+		}
 		s.running.Add(1)
 		s.clients.Go(func() {
 			defer s.running.Add(-1)
 			s.waiters.enter(m.Name)
 			if s.build(lockContexts[i], m) {
-				// Clients start at distinct instants, even without a stagger.
-				start := m.Workload.StartOf(i, m.TTL) + time.Duration(i+1)*time.Microsecond
+				// Clients start at distinct instants, even without a stagger, and on whole microseconds.
+				slept := time.Duration(i) * time.Nanosecond
+				start := m.Workload.StartOf(i, m.TTL) + time.Duration(i+1)*time.Microsecond - slept
 				_ = wait.For(contexts[i], start) // Run returns at once if the run is over
 				m.Run(contexts[i])
 			}

@@ -36,6 +36,18 @@ func run(t *testing.T, steps string, build impl.New) *play.Result {
 	return play.Play(t.Context(), play.Config{Scenario: s, Lock: impl.Spec{Name: "test", New: build}, World: simulator.World{}, Seed: 1})
 }
 
+// Otherwise locks that seed a generator with the time would draw the same tokens.
+func TestClientsAreBuiltAtDifferentInstants(t *testing.T) {
+	seeds := map[int64]bool{}
+	r := run(t, "", func(env impl.Env) (impl.Lock, error) {
+		seeds[time.Now().UnixNano()] = true
+		return reference.New(env)
+	})
+	if r.Err != nil || len(seeds) != 2 {
+		t.Errorf("two clients have %d seeds: %v", len(seeds), r.Err)
+	}
+}
+
 // setupReadingLock is a correct lock that reads its key when it is built and when it is closed.
 type setupReadingLock struct {
 	impl.Lock
