@@ -11,9 +11,9 @@ import (
 	"github.com/holdfast-io/holdfast/nemesis"
 )
 
-// Encode returns the YAML for a generated scenario, which [Parse] reads back to an equal
-// value. It omits the settings that have their defaults. It returns an error for a value that a
-// file cannot express, such as a span with both TTLs and time units. Other validation is left to Parse.
+// Encode returns the YAML for a generated scenario, which [Parse] reads back to an equivalent value. It omits the
+// settings that have their defaults or no effect. It returns an error for a value that a file cannot express, such as
+// a span with both TTLs and time units. Other validation is left to Parse.
 func Encode(s *Scenario) ([]byte, error) {
 	e, usual := &encoder{}, defaults()
 	doc := mapping{}
@@ -39,7 +39,7 @@ func Encode(s *Scenario) ([]byte, error) {
 	if len(s.Locks) > 0 {
 		put("locks", e.value(reflect.ValueOf(s.Locks)))
 	}
-	putMap("workload", e.changed(reflect.ValueOf(s.Workload), reflect.ValueOf(usual.Workload)))
+	putMap("workload", e.changed(reflect.ValueOf(s.Workload.effective()), reflect.ValueOf(usual.Workload)))
 	put("length", e.value(reflect.ValueOf(s.Length)))
 	var steps []any
 	for _, st := range s.Nemesis {

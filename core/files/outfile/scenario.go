@@ -24,6 +24,9 @@ func withChecksum(path string, text []byte) []byte {
 	return fmt.Appendf(nil, "%s%s%x\n", text, checksumPrefix, sum[:6])
 }
 
+// HasChecksum reports whether text comes from [WriteScenario]. It may have been edited since.
+func HasChecksum(text []byte) bool { return bytes.Contains(text, []byte(checksumPrefix)) }
+
 // isUnedited reports whether path is a file of [WriteScenario] as it was written.
 func isUnedited(path string) bool {
 	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxScenarioBytes {

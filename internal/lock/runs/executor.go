@@ -141,7 +141,7 @@ func (x Executor) ScenarioOf(j archive.Job) (*scenarios.Scenario, error) {
 		return planjson.Decode(j.Plan)
 	}
 	if j.Inline != "" {
-		return scenarios.Parse(j.Scenario, []byte(j.Inline))
+		return scenarios.ParseStored(j.Scenario, []byte(j.Inline))
 	}
 	return x.LoadScenario(j.Scenario)
 }
