@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"runtime"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -33,7 +31,7 @@ func newPackageTest(std streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a dead runner's pipes must not cut the cleanup short
+			outliveReader() // a dead runner's pipes must not cut the cleanup short
 			ctx, cancel := context.WithCancel(cmd.Context())
 			defer cancel()
 			go func() { // never joined, since a blocked read cannot be interrupted
