@@ -17,22 +17,25 @@ import (
 	"github.com/holdfast-io/holdfast/reports"
 )
 
-// resultDir is where a command stores its result. Only the same command line gets the same directory:
+// resultDir is where a command stores its result. Only the same command line gets the same directory, and only as
+// long as its input files do not change:
 //
 //	gate --lock basic                       runs/gate/basic
 //	gate --lock basic --quick               runs/gate/basic/6c1f03aa
 //	gate --lock basic --quick --shard 1/4   runs/gate/basic/6c1f03aa/shard-1-of-4
+//	gate --lock orders.yaml                 runs/gate/orders
+//	the same, after an edit of that file    runs/gate/orders/91d2e07b
 //
 // The zero value stores nothing.
 type resultDir struct {
-	path string
+	archive.ResultDir
 	// shared is the same for all shards. The files that their results name go there, so that merging them gives the
 	// result of a command without shards.
 	shared string
 	// command is the command line without its flags for output.
 	command string
-	// hasRuns is set if the command stores its runs in shared, where no other command reaches them.
-	hasRuns bool
+	// inputs is [archive.Result.Inputs].
+	inputs string
 }
 
 // outputFlags do not change what a command finds.
@@ -77,7 +80,7 @@ type resultName struct {
 // format is the plain command line, with %s in place of the subject.
 func resultNameOf(cmd *cobra.Command, kind, subject, format string) resultName {
 	name := resultName{
-		line: commandLine(cmd), dir: filepath.Join(kind, unsafeInName(infile.BaseName(subject))),
+		line: commandLine(cmd), dir: filepath.Join(kind, archive.DirName(infile.BaseName(subject))),
 		plain: fmt.Sprintf(format, filepath.Base(subject)),
 	}
 	if shard := cmd.Flag("shard"); shard != nil {
@@ -86,40 +89,32 @@ func resultNameOf(cmd *cobra.Command, kind, subject, format string) resultName {
 	return name
 }
 
-// unsafeInName replaces a name that is no child of its directory.
-func unsafeInName(name string) string {
-	if !filepath.IsLocal(name) || name == "." {
-		return "_"
-	}
-	return name
-}
-
-// in returns the directory under out.
-func (n resultName) in(out string, deps *dependencies) resultDir {
+// in returns the directory under out for a command that reads the given files.
+func (n resultName) in(out string, deps *dependencies, read inputs) resultDir {
 	if out == "" {
 		return resultDir{}
 	}
-	d := resultDir{shared: filepath.Join(out, n.dir), command: reports.Program() + " " + n.line}
+	d := resultDir{command: reports.Program() + " " + n.line, inputs: read.hash()}
 	identity := n.line
 	if deps.own != nil { // each such program has locks of its own
 		identity = d.command
 	}
-	if identity != n.plain {
-		d.shared = filepath.Join(d.shared, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(identity))))
+	namedAfter := func(text string) string {
+		return filepath.Join(out, n.dir, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(text))))
 	}
-	d.path = d.shared
+	d.shared = filepath.Join(out, n.dir)
+	if identity != n.plain {
+		d.shared = namedAfter(identity)
+	}
+	if own := namedAfter(identity + "\n" + d.inputs); isDirectory(own) || archive.HasOtherInputs(d.shared, d.inputs) {
+		d.shared = own
+	}
+	path := d.shared
 	if n.shard != "" {
-		d.path = filepath.Join(d.shared, "shard-"+unsafeInPath.ReplaceAllString(n.shard, "-of-"))
+		path = filepath.Join(d.shared, archive.ShardPrefix+unsafeInPath.ReplaceAllString(n.shard, "-of-"))
 		verb, rest, _ := strings.Cut(n.line, " ") // the rest may end with the user's command
 		d.command = strings.TrimSpace(fmt.Sprintf("%s %s --shard %s %s", reports.Program(), verb, n.shard, rest))
 	}
+	d.ResultDir = archive.OpenResultDir(path)
 	return d
-}
-
-// clear removes the earlier result of the same command.
-func (d resultDir) clear() error {
-	if d.path == "" {
-		return nil
-	}
-	return archive.RemoveResult(d.path)
 }

@@ -1,17 +1,19 @@
 package cli
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/history"
+	"github.com/holdfast-io/holdfast/internal/app/search"
 	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 	"github.com/holdfast-io/holdfast/reports"
@@ -22,42 +24,61 @@ import (
 // printer prints a result as text.
 type printer func(io.Writer, reports.TextOptions) error
 
-// newResult is a command's result before it is stored.
+// newResult is a command's result while it is being stored.
 type newResult struct {
-	reports.Outline
+	archive.Result
+	*archive.Draft
 	runs []judge.Run
-	// write writes the page, if there is one. page is its name, unless that is the usual one.
-	write func(io.Writer) error
-	page  string
-	// copies has the names of the reports that were copied for its pages.
-	copies []string
 }
 
-// save stores a result, and returns the path of its page or "".
-func (d resultDir) save(r newResult) (string, error) {
-	if d.path == "" {
+// save stores the result that fill describes, and returns the path of its page or "". Every command stores its result
+// here, before it prints it. An incomplete result never replaces a complete one.
+func (d resultDir) save(isComplete bool, fill func(*newResult) error) (string, error) {
+	if d.Path == "" {
 		return "", nil
 	}
-	stored, path := archive.Result{Command: d.command, Outline: r.Outline, Reports: r.copies}, ""
-	if r.write != nil {
-		stored.Page = cmp.Or(r.page, archive.IndexFile)
-		path = filepath.Join(d.path, stored.Page)
-		if err := intoFileIn("--out", path, r.write); err != nil {
-			return "", err
-		}
+	draft, err := d.NewDraft(isComplete)
+	if err != nil {
+		return "", fmt.Errorf("--out: %w", err)
 	}
-	return path, archive.SaveResult(d.path, stored, r.runs)
+	defer draft.Close()
+	r := &newResult{Result: archive.Result{Command: d.command, Inputs: d.inputs}, Draft: draft}
+	if err = fill(r); err == nil {
+		err = draft.Commit(r.Result, r.runs)
+	}
+	if err != nil {
+		return "", fmt.Errorf("--out: %w", err)
+	}
+	if r.Page == "" {
+		return "", nil
+	}
+	return filepath.Join(draft.Dir, r.Page), nil
 }
 
-// index returns a function that writes the usual page of a result.
-func (d resultDir) index(outline reports.Outline, linked []judge.Run, text printer) func(io.Writer) error {
-	return func(w io.Writer) error {
-		var output strings.Builder
-		if err := text(&output, textOptions(&output)); err != nil {
-			return err
-		}
-		return page.Result{Outline: outline, Command: d.command, Output: output.String(), Runs: linked}.Write(w, d.path)
+// write adds a file to the result, and returns the path that it will have.
+func (r *newResult) write(name string, write func(io.Writer) error) (string, error) {
+	var b bytes.Buffer
+	if err := write(&b); err != nil {
+		return "", err
 	}
+	return r.Add(name, b.Bytes())
+}
+
+// writePage adds the page of the result.
+func (r *newResult) writePage(name string, write func(io.Writer) error) error {
+	r.Page = name
+	_, err := r.write(name, write)
+	return err
+}
+
+// writeIndex adds the usual page of a result.
+func (r *newResult) writeIndex(linked []judge.Run, text printer) error {
+	var output strings.Builder
+	if err := text(&output, textOptions(&output)); err != nil {
+		return err
+	}
+	index := page.Result{Outline: r.Outline, Command: r.Command, Output: output.String(), Runs: linked}
+	return r.writePage(archive.IndexFile, func(w io.Writer) error { return index.Write(w, r.Dir) })
 }
 
 // printReportLine prints the path of a result's page, if it has one and the format is for people.
@@ -76,52 +97,63 @@ func (s *selection) saveRuns(ctx context.Context, all []judge.Run, tally judge.T
 	if tally.Void {
 		outline.Word, outline.Verdict = "INTERRUPTED", checker.Error
 	}
-	return s.saveOutline(outline, all, text)
+	return s.saveOutline(outline, all, tally, text)
 }
 
-func (s *selection) saveOutline(outline reports.Outline, all []judge.Run, text printer) (string, error) {
-	r := newResult{Outline: outline, runs: all}
-	if !s.storesPages() {
-		return s.result.save(r)
-	}
-	own := ownReports{dir: s.result}
-	linked, err := own.ofAll(all)
-	if err != nil {
-		return "", err
-	}
-	r.write, r.copies = s.result.index(outline, linked, text), own.copies
-	return s.result.save(r)
+func (s *selection) saveOutline(o reports.Outline, all []judge.Run, tally judge.Tally, text printer) (string, error) {
+	return s.result.save(tally.ExitCode() != judge.ExitError, func(r *newResult) error {
+		r.Outline, r.runs = o, all
+		if !s.storesPages() {
+			return nil
+		}
+		linked, err := r.ownReports(all)
+		if err != nil {
+			return err
+		}
+		return r.writeIndex(linked, text)
+	})
 }
 
-func (s *selection) storesPages() bool {
-	return s.result.path != "" && s.pages != string(runs.PagesNever)
+func (s *selection) storesPages() bool { return s.pages != string(runs.PagesNever) }
+
+// isFinished reports whether a command has made all the runs that it was asked for.
+func isFinished(ctx context.Context, report *judge.Report) bool {
+	isCutShort := func(c judge.Case) bool {
+		lacksRuns := c.Run == nil || c.AllRuns().Missing > 0
+		hasSpentBudget := c.Coverage != nil && c.Coverage.Unknown == search.BudgetSpent
+		return lacksRuns && c.Reason != judge.StoppedAtFirst || hasSpentBudget
+	}
+	hasStopped := ctx.Err() != nil || report.ExitCode == judge.ExitError
+	return !hasStopped && !slices.ContainsFunc(report.Cases, isCutShort)
 }
 
 // saveReport stores the result of a gate, a search or random runs, with a page for each finding.
 func (d resultDir) saveReport(ctx context.Context, report *judge.Report, h *histories) (string, error) {
-	if d.path == "" {
-		return "", nil
+	defer h.close()
+	isComplete := isFinished(ctx, report)
+	if isComplete { // a late interrupt must not leave its pages without their histories
+		ctx = context.WithoutCancel(ctx)
 	}
-	own := ownReports{dir: d}
-	linked, err := own.ofCases(report)
-	if err != nil {
-		return "", err
-	}
-	r := newResult{Outline: reports.NewGate(report).Outline(), runs: runsOf(report), copies: own.copies}
-	if err := d.saveFindings(ctx, linked, &r.Outline, h); err != nil {
-		return "", err
-	}
-	r.write = d.index(r.Outline, runsOf(linked), reports.NewGate(report).Text)
-	if report.Mode == judge.ModeRandom {
-		r.write = func(w io.Writer) error { return page.WriteLongRun(w, soak.Summarize(linked), d.path) }
-	}
-	return d.save(r)
+	return d.save(isComplete, func(r *newResult) error {
+		r.Outline, r.runs = reports.NewGate(report).Outline(), runsOf(report)
+		linked, err := r.withOwnReports(report)
+		if err == nil {
+			err = r.writeFindings(ctx, linked, h)
+		}
+		switch {
+		case err != nil:
+			return err
+		case report.Mode != judge.ModeRandom:
+			return r.writeIndex(runsOf(linked), reports.NewGate(report).Text)
+		}
+		summary := soak.Summarize(linked)
+		return r.writePage(archive.IndexFile, func(w io.Writer) error { return page.WriteLongRun(w, summary, r.Dir) })
+	})
 }
 
-// saveFindings writes a page for each finding of a report, and links the report's outline to them.
-func (d resultDir) saveFindings(ctx context.Context, report *judge.Report, o *reports.Outline, h *histories) error {
-	defer h.close()
-	for i, heading := range o.Each() {
+// writeFindings adds a page for each finding of a report, and links the outline to them.
+func (r *newResult) writeFindings(ctx context.Context, report *judge.Report, h *histories) error {
+	for i, heading := range r.Each() {
 		write := copyOf(heading.Defect.Timeline) // a later search may replace the page of an application's finding
 		if heading.Defect.Timeline == "" {
 			c := report.Case(*heading.Defect)
@@ -129,10 +161,10 @@ func (d resultDir) saveFindings(ctx context.Context, report *judge.Report, o *re
 			if c.Run != nil {
 				finding.Run, finding.History = *c.Run, h.of(ctx, c, *heading.Defect)
 			}
-			write = func(w io.Writer) error { return finding.Write(w, d.path) }
+			write = func(w io.Writer) error { return finding.Write(w, r.Dir) }
 		}
 		heading.Page = fmt.Sprintf("finding-%d.html", i+1)
-		if err := intoFileIn("--out", filepath.Join(d.path, heading.Page), write); err != nil {
+		if _, err := r.write(heading.Page, write); err != nil {
 			return err
 		}
 	}

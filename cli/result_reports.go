@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
@@ -13,48 +12,36 @@ import (
 // maxOwnReports is how many reports of its runs a result links to.
 const maxOwnReports = 200
 
-// ownReports are the reports that the pages of a result link to. Other commands can replace a run that is stored
-// outside the result's directory, so the result gets a copy of its report.
-type ownReports struct {
-	dir resultDir
-	// copies has the names of those copies.
-	copies []string
-	linked int
-}
-
-// of returns a run whose Report stays as it is, or is empty.
-func (o *ownReports) of(run judge.Run) (judge.Run, error) {
-	if run.Report == "" || o.linked == maxOwnReports {
+// ownReport returns a run whose Report is a copy in the result, or is empty. A later command can replace the run.
+func (r *newResult) ownReport(run judge.Run) (_ judge.Run, err error) {
+	if run.Report == "" || len(r.Reports) == maxOwnReports {
 		run.Report = ""
 		return run, nil
 	}
-	o.linked++
-	if o.dir.hasRuns {
-		return run, nil
-	}
-	name, original := fmt.Sprintf("run-%d.html", len(o.copies)+1), run.Report
-	o.copies, run.Report = append(o.copies, name), filepath.Join(o.dir.path, name)
-	return run, intoFileIn("--out", run.Report, copyOf(original))
+	name := fmt.Sprintf("run-%d.html", len(r.Reports)+1)
+	r.Reports = append(r.Reports, name)
+	run.Report, err = r.write(name, copyOf(run.Report))
+	return run, err
 }
 
-// ofAll is like [ownReports.of] for several runs.
-func (o *ownReports) ofAll(runs []judge.Run) (own []judge.Run, err error) {
+// ownReports is like [newResult.ownReport] for several runs.
+func (r *newResult) ownReports(runs []judge.Run) (own []judge.Run, err error) {
 	own = make([]judge.Run, len(runs))
 	for i := 0; i < len(runs) && err == nil; i++ {
-		own[i], err = o.of(runs[i])
+		own[i], err = r.ownReport(runs[i])
 	}
 	return own, err
 }
 
-// ofCases is like [ownReports.of] for the runs of a report.
-func (o *ownReports) ofCases(report *judge.Report) (*judge.Report, error) {
+// withOwnReports is like [newResult.ownReport] for the runs of a report.
+func (r *newResult) withOwnReports(report *judge.Report) (*judge.Report, error) {
 	own := *report
 	own.Cases = slices.Clone(report.Cases)
 	for i, c := range own.Cases {
 		if c.Run == nil {
 			continue
 		}
-		run, err := o.of(*c.Run)
+		run, err := r.ownReport(*c.Run)
 		if err != nil {
 			return nil, err
 		}

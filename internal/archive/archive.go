@@ -6,8 +6,8 @@
 //	report.html    the HTML report, written last
 //	shown.yaml     a scenario that reproduces a suspected violation, if any
 //
-// A run that crashes keeps the files written so far, so it can be checked or replayed later. Each command also saves
-// a [Result], which refers to its runs.
+// A run that crashes keeps the files written so far, so it can be checked or replayed later. A run that is interrupted
+// does not replace a finished run of the same job. Each command also saves a [Result], which refers to its runs.
 //
 // It may import internal/world, and all that internal/world may import.
 package archive
@@ -181,35 +181,70 @@ func CheckRoot(root string) error {
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
 
-// Begin creates or clears the run's directory, locks it until release is called, and writes the
-// configuration. It returns [ErrLocked] if another run is writing there.
-func Begin(dir string, j Job) (release func(), err error) {
+// Begin creates the run's directory, locks it until release is called, and writes the configuration. It returns
+// [ErrLocked] if another run is writing there.
+//
+// It clears the directory, unless that has a finished run of the same job. It then returns that run's history hash as
+// finished, and the caller must store nothing before the new run has finished too; see [Supersede].
+func Begin(dir string, j Job) (finished string, release func(), err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("create the run directory: %w", err)
+		return "", nil, fmt.Errorf("create the run directory: %w", err)
 	}
 	release, err = LockDir(dir)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
-	defer func() {
-		if err != nil {
-			release()
-		}
-	}()
-	if err := removeResults(dir); err != nil {
-		return nil, fmt.Errorf("remove the previous run: %w", err)
+	j.Servers = secret.Hide(j.Servers)
+	if finished = FinishedHistory(dir); finished == "" || !hasJob(dir, j) {
+		finished, err = "", removeResults(dir)
 	}
 	for _, name := range []string{RunFile, HistoryFile, VerdictFile, ReportFile} { // remove temporary files of killed runs
-		temps, err := outfile.Unfinished(dir, name)
+		temps, unlisted := outfile.Unfinished(dir, name)
+		err = errors.Join(err, unlisted)
 		for _, temp := range temps {
 			err = errors.Join(err, os.Remove(temp))
 		}
-		if err != nil {
-			return nil, fmt.Errorf("remove the previous run: %w", err)
-		}
 	}
-	j.Servers = secret.Hide(j.Servers)
-	return release, writeJSON(filepath.Join(dir, RunFile), j)
+	if err != nil {
+		err = fmt.Errorf("remove the previous run: %w", err)
+	} else {
+		err = writeJSON(filepath.Join(dir, RunFile), j)
+	}
+	if err != nil {
+		release()
+		return "", nil, err
+	}
+	return finished, release, nil
+}
+
+// FinishedHistory returns the hash of the history of the run in dir, or "" unless that has finished without an error.
+func FinishedHistory(dir string) string {
+	if r, err := ReadVerdict(dir); err == nil && r.Error == "" {
+		return r.HistorySHA256
+	}
+	return ""
+}
+
+// hasJob reports whether the run in dir has the configuration j, apart from what is never stored.
+func hasJob(dir string, j Job) bool {
+	stored, unread := ReadJob(dir)
+	want, unencoded := json.Marshal(j)
+	got, err := json.Marshal(stored)
+	return errors.Join(unread, unencoded, err) == nil && bytes.Equal(got, want)
+}
+
+// Supersede prepares dir for a run that replaces the one whose history has the hash finished. If both have the same
+// history, it removes no file that the new run will write, so that the directory has a whole run at every instant.
+func Supersede(dir, finished string, r judge.Run, getsReport bool) (err error) {
+	if r.HistorySHA256 != finished {
+		err = removeResults(dir)
+	} else if !getsReport {
+		err = outfile.Remove(filepath.Join(dir, ReportFile))
+	}
+	if err != nil {
+		return fmt.Errorf("remove the previous run: %w", err)
+	}
+	return nil
 }
 
 // removeResults removes the files that a run writes after its configuration.

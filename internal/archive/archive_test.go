@@ -34,37 +34,31 @@ func TestRunsHaveSeparateDirectories(t *testing.T) {
 func TestARunIsReadBack(t *testing.T) {
 	job := Job{Scenario: "mine", Lock: "basic", World: "sim", Seed: 7, Inline: "name: mine\n"}
 	dir := job.Dir(t.TempDir())
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	begin := func() func() {
 		t.Helper()
-		release, err := Begin(dir, job)
-		must(err)
+		_, release, err := Begin(dir, job)
+		must(t, err)
 		return release
 	}
 	release := begin()
-	if _, err := Begin(dir, job); !errors.Is(err, ErrLocked) {
+	if _, _, err := Begin(dir, job); !errors.Is(err, ErrLocked) {
 		t.Errorf("a second run may write to the directory of one that runs: %v", err)
 	}
 	h := &history.History{Header: history.Header{Schema: history.Schema, Lock: "basic", TTL: time.Second, Clients: 1, Nodes: 1}}
-	must(SaveHistory(dir, h))
-	must(SaveVerdict(dir, judge.Run{Scenario: "mine", Lock: "basic"}))
+	must(t, SaveHistory(dir, h))
+	must(t, SaveVerdict(dir, judge.Run{Scenario: "mine", Lock: "basic"}))
 	back, err := ReadJob(dir)
-	must(err)
+	must(t, err)
 	if back != job {
 		t.Errorf("read back %+v, want %+v", back, job)
 	}
 	again, path, err := ReadHistory(dir)
-	must(err)
+	must(t, err)
 	if again.SHA256() != h.SHA256() || filepath.Base(path) != HistoryFile {
 		t.Errorf("another history from %s", path)
 	}
 	run, err := ReadVerdict(dir)
-	must(err)
+	must(t, err)
 	if run.Scenario != "mine" {
 		t.Errorf("another verdict: %+v", run)
 	}

@@ -2,11 +2,10 @@ package archive
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
@@ -23,17 +22,23 @@ const (
 // ResultSchema names the format of a [Result].
 const ResultSchema = "holdfast/result/v1"
 
-// Result is what one command has found. Each command line has a directory of its own, with this file, the pages that
-// it names, and the scenarios that its findings replay.
+// Result is what one command has found. Each command line has a [ResultDir] of its own for the same inputs, with this
+// file, the pages that it names, and the scenarios that its findings replay.
 type Result struct {
 	Schema  string `json:"schema"`
 	Command string `json:"command"`
+	// Inputs is a hash of the files that the command has read, or "" if it has read none.
+	Inputs string `json:"inputs,omitempty"`
+	// Incomplete is true if the command did not finish its work.
+	Incomplete bool `json:"incomplete,omitempty"`
 	reports.Outline
 	// Page is the name of the result's page, or "" if it has none.
 	Page string   `json:"page,omitempty"`
 	Runs []RunRef `json:"runs,omitempty"`
 	// Reports has the names of the copies of their reports, which the pages link to.
 	Reports []string `json:"reports,omitempty"`
+	// Attachments has the names of its files that are not HTML pages, such as a memo in Markdown.
+	Attachments []string `json:"attachments,omitempty"`
 }
 
 // RunRef identifies a stored run. Commands that execute the same job share its directory, so the hash of the history
@@ -44,9 +49,8 @@ type RunRef struct {
 	HistorySHA256 string `json:"history_sha256"`
 }
 
-// SaveResult writes a result to dir, with those of the runs that are stored.
-func SaveResult(dir string, r Result, runs []judge.Run) error {
-	r.Schema = ResultSchema
+// refsOf returns the references from the directory of a result to those of the runs that are stored.
+func refsOf(dir string, runs []judge.Run) (refs []RunRef, _ error) {
 	for _, run := range runs {
 		file := cmp.Or(run.History, run.Report) // a run that has failed early has no history
 		if file == "" {
@@ -54,14 +58,11 @@ func SaveResult(dir string, r Result, runs []judge.Run) error {
 		}
 		rel, err := filepath.Rel(dir, filepath.Dir(file))
 		if err != nil {
-			return fmt.Errorf("save the result: %w", err)
+			return nil, err
 		}
-		r.Runs = append(r.Runs, RunRef{Dir: filepath.ToSlash(rel), HistorySHA256: run.HistorySHA256})
+		refs = append(refs, RunRef{Dir: filepath.ToSlash(rel), HistorySHA256: run.HistorySHA256})
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("save the result: %w", err)
-	}
-	return writeJSON(filepath.Join(dir, ResultFile), r)
+	return refs, nil
 }
 
 // ReadResult reads a result file with open, which is [os.OpenFile] or the method of an [os.Root].
@@ -95,16 +96,8 @@ func (r Result) Pages() (names []string) {
 	return names
 }
 
-// RemoveResult removes the result in dir and its pages, so that a command that does not finish leaves no earlier one.
-func RemoveResult(dir string) error {
-	r, err := ReadResult(os.OpenFile, filepath.Join(dir, ResultFile))
-	if err != nil { // there is none, or it will be replaced
-		return nil
-	}
-	for _, name := range append(r.Pages(), ResultFile) {
-		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("remove the earlier result of this command: %w", err)
-		}
-	}
-	return nil
+// files returns the names of the pages and the attachments in the directory of the result.
+func (r Result) files() []string {
+	isElsewhere := func(name string) bool { return filepath.Base(name) != name }
+	return slices.DeleteFunc(slices.Concat(r.Pages(), r.Attachments), isElsewhere)
 }

@@ -27,23 +27,31 @@ func withChecksum(path string, text []byte) []byte {
 // HasChecksum reports whether text comes from [WriteScenario]. It may have been edited since.
 func HasChecksum(text []byte) bool { return bytes.Contains(text, []byte(checksumPrefix)) }
 
-// isUnedited reports whether path is a file of [WriteScenario] as it was written.
-func isUnedited(path string) bool {
+// readScenario returns the content of a file that may be one of [WriteScenario], or nil.
+func readScenario(path string) []byte {
 	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxScenarioBytes {
-		return false
+		return nil
 	}
-	content, err := os.ReadFile(path)
-	end := bytes.LastIndex(content, []byte(checksumPrefix))
-	return err == nil && end >= 0 && bytes.Equal(content, withChecksum(path, content[:end]))
+	content, _ := os.ReadFile(path) // a part of the file has no valid checksum
+	return content
 }
 
-// WriteScenario saves YAML text that ends with a newline, creates its directory, and returns the path of the file. If
-// NAME.yaml is the user's, that is the first of NAME.2.yaml, NAME.3.yaml and so on that is not.
+// IsUnedited reports whether path is a file of [WriteScenario] as it was written.
+func IsUnedited(path string) bool {
+	content := readScenario(path)
+	end := bytes.LastIndex(content, []byte(checksumPrefix))
+	return end >= 0 && bytes.Equal(content, withChecksum(path, content[:end]))
+}
+
+// WriteScenario saves YAML text that ends with a newline, creates its directory, and returns the path of the file. It
+// replaces no other text, which may be the user's or belong to a stored result. If NAME.yaml has other text, it uses
+// the first of NAME.2.yaml, NAME.3.yaml and so on that does not.
 func WriteScenario(path string, text []byte) (string, error) {
 	stem := strings.TrimSuffix(path, ".yaml")
 	for n := 2; ; n++ {
-		if _, err := os.Lstat(path); err != nil || isUnedited(path) {
-			return path, WriteWithDir(path, withChecksum(path, text))
+		content := withChecksum(path, text)
+		if _, err := os.Lstat(path); err != nil || bytes.Equal(readScenario(path), content) {
+			return path, WriteWithDir(path, content)
 		}
 		path = fmt.Sprintf("%s.%d.yaml", stem, n)
 	}
@@ -58,7 +66,7 @@ func RemoveScenarios(prefix string) error {
 	}
 	for _, e := range entries {
 		isCandidate := strings.HasPrefix(e.Name(), name) && strings.HasSuffix(e.Name(), ".yaml")
-		if isCandidate && isUnedited(dir+e.Name()) {
+		if isCandidate && IsUnedited(dir+e.Name()) {
 			err = errors.Join(err, Remove(dir+e.Name()))
 		}
 	}

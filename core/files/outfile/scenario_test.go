@@ -35,6 +35,10 @@ func TestOnlyUneditedScenariosAreReplacedOrRemoved(t *testing.T) {
 	save("a-appended.yaml", "a-appended.2.yaml")
 	save("a-appended.yaml", "a-appended.2.yaml")
 	save("b.yaml", "b.yaml")
+	path, err := WriteScenario(filepath.Join(dir, "a.yaml"), []byte("clients: 3\n"))
+	if err != nil || filepath.Base(path) != "a.2.yaml" {
+		t.Errorf("another scenario was saved as %s, want a.2.yaml: %v", path, err)
+	}
 	if err := RemoveScenarios(filepath.Join(dir, "a")); err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 // The depths of directories below the root.
 const (
 	runDepth       = 3 // SCENARIO/LOCK/WORLD-SEED
-	maxResultDepth = 4 // gate/LOCK/HASH/SHARD
+	maxResultDepth = 5 // gate/LOCK/HASH/SHARD/incomplete
 )
 
 // result is the stored result of a command.
@@ -31,11 +31,11 @@ type result struct {
 
 // scan returns the results, the newest first, and the runs at the usual depth. Only its result leads to a run of a gate.
 func (x *index) scan() (results []result, runIDs []string) {
-	_ = fs.WalkDir(x.root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
+	_ = fs.WalkDir(x.root, ".", func(name string, d fs.DirEntry, err error) error {
 		dir, depth := path.Dir(name), strings.Count(name, "/")
 		switch {
 		case err != nil: // an unreadable directory is skipped
-		case d.IsDir() && depth == maxResultDepth:
+		case d.IsDir() && (depth == maxResultDepth || d.Name() == archive.DraftDir):
 			return fs.SkipDir
 		case d.Name() == archive.RunFile && depth == runDepth:
 			runIDs = append(runIDs, dir)

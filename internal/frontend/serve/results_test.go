@@ -38,7 +38,12 @@ func withResult(t *testing.T) (root string) {
 			{Label: "BUG", Title: "leaves", Page: "../../../calm/basic/sim-1/run.json"},
 		},
 	}}
-	if err := archive.SaveResult(dir, r, own); err != nil {
+	draft, err := archive.OpenResultDir(dir).NewDraft(true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer draft.Close()
+	if err := draft.Commit(r, own); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{archive.IndexFile, "finding-1.html", "notes.html"} {
@@ -54,12 +59,8 @@ func TestResults(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "calm", archive.ResultFile), []byte("{"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	h, closeRoot, err := New(root, http.NotFoundHandler())
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := httptest.NewServer(h)
-	t.Cleanup(func() { s.Close(); _ = closeRoot() })
+	s := httptest.NewServer(New(root, http.NotFoundHandler()))
+	t.Cleanup(s.Close)
 	const at = "/run/gate/basic/0123abcd/"
 	for _, c := range []struct {
 		path         string
@@ -95,16 +96,21 @@ func TestResults(t *testing.T) {
 	}
 }
 
-func TestRemoveResultKeepsOtherFiles(t *testing.T) {
-	root := withResult(t)
-	dir := filepath.Join(root, "gate", "basic", "0123abcd")
-	if err := archive.RemoveResult(dir); err != nil {
-		t.Fatal(err)
-	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 || left[0].Name() != "notes.html" {
-		t.Errorf("%v are left, want only notes.html: %v", left, err)
-	}
-	if _, err := archive.ReadJob(filepath.Join(root, "calm", "basic", "sim-1")); err != nil {
-		t.Errorf("a file outside the result was removed: %v", err)
+func TestLaterResultsAreShown(t *testing.T) {
+	root := filepath.Join(t.TempDir(), "runs")
+	s := serving(t, root)
+	stored := os.DirFS(withResult(t))
+	for i, exists := range []bool{false, true, false, true} {
+		err := os.RemoveAll(root)
+		if exists {
+			err = os.CopyFS(root, stored)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		status, body, _ := get(t, s, "/", "")
+		if isShown := strings.Contains(body, ">FAILED<"); status != http.StatusOK || isShown != exists {
+			t.Errorf("request %d has the status %d, and shows the result: %t, want %t", i+1, status, isShown, exists)
+		}
 	}
 }

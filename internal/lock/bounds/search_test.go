@@ -123,12 +123,6 @@ func TestSave(t *testing.T) {
 		t.Fatalf("%v, %+v", err, w)
 	}
 	golden.Check(t, "lost-update.yaml", string(text))
-	if err := search.Verdict(t.Context(), parse(t, "work: 5s")).Save(dir); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(w.File); !os.IsNotExist(err) {
-		t.Errorf("the scenario of an earlier search is still there: %v", err)
-	}
 }
 
 func TestWitnessesAreForRealServersWherePossible(t *testing.T) {

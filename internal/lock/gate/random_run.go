@@ -150,7 +150,9 @@ func (s *soak) execute(ctx context.Context, batch []*Example) {
 		}
 		e.Run = *run
 		if run.Failure == judge.FailureInterrupted {
-			s.removeFiles(e)
+			if archive.FinishedHistory(s.jobOf(e).Dir(s.root)) == "" { // an earlier result may have kept that run
+				s.removeFiles(e)
+			}
 			continue
 		}
 		if !e.HasFailed() {

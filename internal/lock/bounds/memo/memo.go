@@ -250,13 +250,9 @@ func (o *Option) Assumed() []string {
 	return slices.Concat(o.assumed, cmp.Or(o.Answer, new(bounds.Result)).Assumptions)
 }
 
-// SaveOptions writes the bounds of each option into a directory, and sets its Command. It removes those of earlier
-// searches, unless the user has edited them.
+// SaveOptions writes the bounds of each option into a directory, and sets its Command.
 func (m *Memo) SaveOptions(dir string) error {
 	stem := filepath.Join(dir, "option-")
-	if err := outfile.RemoveScenarios(stem); err != nil {
-		return fmt.Errorf("remove the bounds of an earlier option: %w", err)
-	}
 	for _, o := range m.Options {
 		if o.Answer == nil {
 			continue
