@@ -45,7 +45,8 @@ func (d *dependencies) suiteFacts(s *gate.Suite) applies.Facts {
 		}
 	}
 	facts := d.lockFacts(locks...)
-	facts[applies.Simulator] = !cluster.World(s.World).Real()
+	isReal := func(part *gate.Suite) bool { return cluster.World(part.World).Real() }
+	facts[applies.Simulator] = !slices.ContainsFunc(s.Parts(), isReal)
 	runsScenarios := func(e gate.Entry) bool { return e.Within == "" }
 	facts[applies.Scenarios] = s.IsAutomatic() || slices.ContainsFunc(s.Entries, runsScenarios)
 	return facts

@@ -11,7 +11,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/archive"
 	"github.com/holdfast-io/holdfast/internal/lock/adapter"
 	"github.com/holdfast-io/holdfast/internal/lock/bounds"
-	"github.com/holdfast-io/holdfast/internal/lock/gate"
 	"github.com/holdfast-io/holdfast/internal/lock/risk"
 	"github.com/holdfast-io/holdfast/internal/lock/runs"
 )
@@ -52,16 +51,6 @@ func (in inputs) withRisk(path string) inputs {
 	}
 	setting, _ := risk.ReadFile(path) // the command reports an invalid file
 	return append(append(in, path, setting.Work), setting.Logs...)
-}
-
-// inputsOfGate returns the files of a whole suite, which are the same for all shards.
-func inputsOfGate(g gate.Gate) inputs {
-	jobs, _ := g.Suite.Jobs(g.Locks, g.Runner.Executor.LoadScenario) // planning reports any error
-	in := append(inputsOf(storeJobs(jobs)...), g.Suite.File)
-	for _, e := range g.Suite.Entries {
-		in = in.withBounds(e.Within)
-	}
-	return in
 }
 
 // hash returns a hash of the content of the files, or "" if there are none. A directory stands for its files.

@@ -50,11 +50,7 @@ func (s *sources) addProgram(dir string, command []string) {
 
 // sourcesOfLocks returns the files of the adapters of a suite. Every other lock is a part of this executable.
 func sourcesOfLocks(suite *gate.Suite) (s sources) {
-	locks := slices.Clone(suite.Only)
-	for _, e := range suite.Entries {
-		locks = append(locks, e.Locks...)
-	}
-	for _, lock := range unique(locks) {
+	for _, lock := range unique(suite.NamedLocks()) {
 		if !adapter.IsFile(lock) {
 			continue
 		}

@@ -203,7 +203,9 @@ func (r *Report) acceptsDefects() bool { return r.Mode == ModeAuto && !r.OnAppli
 func (r *Report) newDefects() (entries []Finding) {
 	var all []Defect
 	for i := range r.Cases {
-		all = append(all, r.DefectsOf(&r.Cases[i])...)
+		if c := &r.Cases[i]; !c.IsAdded() { // its findings are accepted by their scenario
+			all = append(all, r.DefectsOf(c)...)
+		}
 	}
 	for _, d := range mergeDefects(all) {
 		if d.State == New && len(d.occurrences) > 0 {

@@ -41,6 +41,10 @@ type Case struct {
 	Reason string `json:"reason,omitempty"`
 	// File is the path of a scenario that is not built in.
 	File string `json:"file,omitempty"`
+	// LockFile is the path of the file of a lock in another language.
+	LockFile string `json:"lock_file,omitempty"`
+	// Added is set if a suite file has added the case to the automatic suite.
+	Added Addition `json:"added,omitzero"`
 	// Findings are the unexpected results, whether or not they fail the case.
 	Findings []Finding `json:"findings,omitempty"`
 	// Searched is the number of runs of a fault search.
@@ -77,6 +81,24 @@ type Case struct {
 	Repeat string `json:"repeat"`
 	// Run is nil if the case was not run.
 	Run *Run `json:"run,omitempty"`
+}
+
+// Addition describes a case that a suite file adds to the automatic suite. It is judged as in a gate of that file.
+type Addition struct {
+	File string `json:"file"`
+	// FailOn replaces the thresholds of the report. It is empty unless the user has chosen one.
+	FailOn checks.Severity `json:"fail_on,omitempty"`
+}
+
+// IsAdded reports whether a suite file has added the case to the automatic suite.
+func (c *Case) IsAdded() bool { return c.Added.File != "" }
+
+// modeOf returns the mode in which a case is judged.
+func (r *Report) modeOf(c *Case) Mode {
+	if c.IsAdded() {
+		return ModeGate
+	}
+	return r.Mode
 }
 
 // ShownRun is what a report shows of an application's run that has no finding.
@@ -185,7 +207,7 @@ func (f rating) matches(entry Finding) bool {
 	})
 }
 
-func (r *Report) countsCauses() bool { return r.Mode != ModeGate && r.Mode != ModeRandom }
+func (r *Report) countsCauses(c *Case) bool { return r.modeOf(c) != ModeGate && r.Mode != ModeRandom }
 
 // rate returns the findings of a case with their severities and states.
 func (r *Report) rate(c *Case) []rating {
@@ -214,7 +236,7 @@ func (r *Report) findingsOf(c *Case) []rating {
 		v := violationOf(*c.Run, f)
 		all = append(all, rating{Finding: f, Violation: v, Severity: SeverityOf(f.Check, v)})
 	}
-	if causes := CausesByStep(*c.Run); r.countsCauses() && len(all) > 0 && len(causes) > 0 {
+	if causes := CausesByStep(*c.Run); r.countsCauses(c) && len(all) > 0 && len(causes) > 0 {
 		all = nil
 		for _, cause := range causes {
 			all = append(all, c.rateCause(cause))
@@ -230,7 +252,7 @@ func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string)
 	}
 	// If a run also has a finding that is the lock's fault, data loss on its servers is incidental.
 	isSearched := c.Part > 0 && !c.IsRandom()
-	waivable := isSearched || r.countsCauses() && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
+	waivable := isSearched || r.countsCauses(c) && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
 	isKnown, spread := r.compareWithBaseline(f)
 	switch {
 	case f.isHarm:
@@ -239,7 +261,7 @@ func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string)
 		return Tolerated, ""
 	case harmless(f.Violation):
 		return Tolerated, ""
-	case r.countsCauses() && f.Check == checks.Conduct && c.Scenario == calmScenario:
+	case r.countsCauses(c) && f.Check == checks.Conduct && c.Scenario == calmScenario:
 		return New, ""
 	case isKnown:
 		return Known, ""

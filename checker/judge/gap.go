@@ -77,7 +77,7 @@ func (r *Report) Gaps(c *Case) []Gap {
 		if m.result.Verdict == checker.Unknown {
 			g := gap
 			g.Check, g.Reason = m.result.Name, cmp.Or(FirstLine(m.result.Reason), m.text)
-			g.State = r.gapState(g)
+			g.State = r.gapState(g, r.modeOf(c))
 			gaps = append(gaps, g)
 		}
 	}
@@ -87,23 +87,23 @@ func (r *Report) Gaps(c *Case) []Gap {
 	return gaps
 }
 
-func (r *Report) gapState(g Gap) State {
+func (r *Report) gapState(g Gap, mode Mode) State {
 	f, acceptable := r.acceptable(g)
 	switch {
 	case acceptable && Has(r.accepted(), f):
 		return Known
 	case r.leavesUntested(g):
 		return New
-	case r.toleratesGap(g):
+	case mode.tolerates(g):
 		return Tolerated
 	}
 	return New
 }
 
-// toleratesGap reports whether a gap only means that one check found nothing to judge in a run that was judged.
-func (r *Report) toleratesGap(g Gap) bool {
+// tolerates reports whether a gap only means that one check found nothing to judge in a run that was judged.
+func (m Mode) tolerates(g Gap) bool {
 	isOneCheck := g.Check == CauseCheck || g.Check != checks.Assumptions && slices.Contains(checks.Names(), g.Check)
-	switch r.Mode {
+	switch m {
 	case ModeAuto, ModeExplore:
 		return isOneCheck
 	case ModeScenarios: // a scenario that the user has named must do what it is for
@@ -122,7 +122,11 @@ func (r *Report) collectGaps(defects []Defect) {
 			key.Reason = g.Reason
 		}
 		if i, ok := index[key]; ok {
-			r.NotTested[i].Runs += g.Runs
+			merged, runs := &r.NotTested[i], r.NotTested[i].Runs+g.Runs
+			if g.State.compare(merged.State) < 0 { // an added case may not tolerate what the automatic suite does
+				*merged = g
+			}
+			merged.Runs = runs
 			return
 		}
 		index[key] = len(r.NotTested)

@@ -33,7 +33,7 @@ func RequestPrefix(store cluster.Topology) string {
 
 // newerRunGap returns the gap that replaces the result of such a run, if that might fail the suite.
 func (r *Report) newerRunGap(c *Case) (Gap, bool) {
-	if r.Mode != ModeAuto || r.Baseline == nil || c.Run == nil || c.Run.failed() {
+	if r.modeOf(c) != ModeAuto || r.Baseline == nil || c.Run == nil || c.Run.failed() {
 		return Gap{}, false
 	}
 	if !slices.ContainsFunc(r.Baseline.Newer, func(n NewerRuns) bool { return n.include(c) }) {

@@ -20,7 +20,7 @@ func (r *Report) refusalGap(c *Case) (Gap, bool) {
 	if gap, ok := r.refusedDraw(c); ok {
 		return gap, true
 	}
-	if r.Mode != ModeAuto || c.Run == nil || !RefusesEvenNodes(*c.Run) {
+	if r.modeOf(c) != ModeAuto || c.Run == nil || !RefusesEvenNodes(*c.Run) {
 		return Gap{}, false
 	}
 	refusesCalm := slices.ContainsFunc(r.Cases, func(o Case) bool {

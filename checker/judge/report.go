@@ -239,6 +239,9 @@ func (r *Report) Acceptable() []Finding {
 			if slices.ContainsFunc(out, f.matches) {
 				isCovered[f.Finding] = true
 			}
+			if r.Cases[i].IsAdded() && f.State == New { // no defect accepts it, and such cases come last
+				isCovered[f.Finding] = false
+			}
 		}
 	}
 	for _, f := range r.Findings {
@@ -330,7 +333,8 @@ func (r *Report) conclusive(f Finding) bool {
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		isItsSearch := c.Scenario == SearchName && strings.HasPrefix(f.Scenario, SearchPrefix)
-		if c.Lock != f.Lock || !isDefect && !isItsSearch && c.Scenario != f.Scenario {
+		canShow := isDefect && !c.IsAdded() || isItsSearch || c.Scenario == f.Scenario
+		if c.Lock != f.Lock || !canShow {
 			continue
 		}
 		ran = true

@@ -16,7 +16,7 @@ const ReleaseCutOffScenario = "release-cut-off"
 // if they may follow from the second call: a sound lock may close a channel or unlock a mutex twice.
 func (r *Report) secondReleaseGap(c *Case) (Gap, bool) {
 	releasesTwice := c.Scenario == SecondReleaseScenario || c.Scenario == ReleaseCutOffScenario
-	if r.Mode != ModeAuto || !releasesTwice || c.Run == nil || c.Run.failed() {
+	if r.modeOf(c) != ModeAuto || !releasesTwice || c.Run == nil || c.Run.failed() {
 		return Gap{}, false
 	}
 	var seen string

@@ -80,7 +80,7 @@ func workDir(t *testing.T, lock string, scenario []byte) string {
 func verifyCommands(t *testing.T, dir string, env []string, lock string, want answer) string {
 	t.Helper()
 	who := strings.Join(env, " ")
-	gate := selfexec.Run(t, dir, env, "gate", "--quiet", "--out", "")
+	gate := selfexec.Run(t, dir, env, "gate", "--config", "holdfast.yaml", "--quiet", "--out", "")
 	commandAnswer(gate).verify(t, who+" gate", want, gate)
 
 	run := selfexec.Run(t, dir, env, "run", "./scenario.yaml", "--lock", lock, "--quiet", "--report", "never")

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-io/holdfast/internal/lock/auto"
 	"github.com/holdfast-io/holdfast/internal/lock/probe"
 	"github.com/holdfast-io/holdfast/internal/world/resource/value"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // Automatic returns the automatic suite for some locks, set to run in the simulator. It has one entry, which sets the
@@ -41,8 +42,8 @@ func (s *Suite) automaticMode() judge.Mode {
 // ErrNoLock means that the automatic suite was given no lock.
 var ErrNoLock = errors.New("there is no lock to test")
 
-// automaticJobs lists the scenarios and the fault search of each lock.
-func (l *lister) automaticJobs() ([]Job, error) {
+// automaticJobs lists the scenarios and the fault search of each lock, and then the jobs that are added.
+func (l *lister) automaticJobs(load func(string) (*scenarios.Scenario, error)) ([]Job, error) {
 	if len(l.suite.Only) == 0 {
 		return nil, ErrNoLock
 	}
@@ -51,7 +52,15 @@ func (l *lister) automaticJobs() ([]Job, error) {
 			return nil, err
 		}
 	}
-	return l.jobs, nil
+	if l.suite.Added == nil {
+		return l.jobs, nil
+	}
+	added, err := l.suite.Added.Jobs(l.known, load)
+	for _, j := range added {
+		j.Index, j.isAdded = len(l.jobs), true
+		l.jobs = append(l.jobs, j)
+	}
+	return l.jobs, err
 }
 
 func (l *lister) addAutomatic(name string) error {
@@ -143,7 +152,7 @@ func (g Gate) possibleJobs(ctx context.Context, jobs []Job) []Job {
 // whyImpossible names a job that cannot run and the reason, or returns "". The run itself reports any error.
 func (g Gate) whyImpossible(ctx context.Context, j Job) string {
 	executor, isReal := g.Runner.Executor, cluster.World(g.Suite.World).Real()
-	if j.IsMargin() || !isReal && (j.Search || j.Nodes == 0) {
+	if j.isAdded || j.IsMargin() || !isReal && (j.Search || j.Nodes == 0) {
 		return ""
 	}
 	lock, err := executor.Lock(j.Lock)

@@ -163,7 +163,7 @@ func (s *soak) execute(ctx context.Context, batch []*Example) {
 			s.watcher.unstartable.Store(jobs[i].Lock, true)
 		}
 		if s.add(e) {
-			s.watcher.see(s.caseOf(e))
+			s.watcher.see(s.exampleCase(e))
 		}
 	}
 	if time.Since(s.saved) >= saveEvery {
@@ -180,8 +180,8 @@ func (s *soak) save() {
 	s.saved = time.Now()
 }
 
-func (s *soak) caseOf(e *Example) judge.Case {
-	c := withRun(caseOf(s.jobOf(e)), e.Run)
+func (s *soak) exampleCase(e *Example) judge.Case {
+	c := withRun(s.caseOf(s.jobOf(e)), e.Run)
 	c.Part, c.Run.Scenario = e.Part, c.Scenario // a run that failed early knows only its path
 	return c
 }
@@ -190,7 +190,7 @@ func (s *soak) caseOf(e *Example) judge.Case {
 func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 	firsts := map[int]judge.Case{}
 	for _, e := range s.examples() {
-		if c := s.caseOf(e); e.Part == 0 {
+		if c := s.exampleCase(e); e.Part == 0 {
 			firsts[e.Index] = c
 		} else {
 			cases = append(cases, c)
@@ -199,7 +199,7 @@ func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 	for _, j := range s.jobs {
 		c, wasRun := firsts[j.Index]
 		if !wasRun {
-			c = caseOf(j)
+			c = s.caseOf(j)
 		}
 		t := s.tests[j.Index]
 		totals := t.Totals
@@ -221,7 +221,7 @@ func (g Gate) runRandom(ctx context.Context, jobs []Job) (cases []judge.Case, fi
 		var err error
 		if g.Runner.Root, cleanUp, err = g.Runner.Executor.Scratch(); err != nil {
 			for _, j := range jobs {
-				cases = append(cases, withRun(caseOf(j), runs.Failed(j.Job, err)))
+				cases = append(cases, withRun(g.caseOf(j), runs.Failed(j.Job, err)))
 			}
 			return cases, func(*judge.Report) {}
 		}

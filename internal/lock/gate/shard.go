@@ -75,6 +75,9 @@ func Fingerprint(jobs []Job, load func(string) (*scenarios.Scenario, error)) (st
 			fmt.Fprintf(sum, "%d\n%s\n", len(text), text)
 		}
 		fmt.Fprintf(sum, "%q %q %q %q %d %d\n", j.Name, j.Lock, j.World, j.Topology, j.Seed, j.TTL)
+		if j.isAdded {
+			fmt.Fprintln(sum, "added")
+		}
 		if j.Server != "" { // its path may differ between the machines of the shards
 			fmt.Fprintln(sum, "real servers")
 		}
