@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/core/family"
 )
 
 // Status is the result of one case of a suite.
@@ -73,6 +74,8 @@ type Case struct {
 	Within Within `json:"within,omitzero"`
 	// Totals is set in Part 0 of a random test, whose Run is the first. Each further Part is a run that was kept.
 	Totals *Totals `json:"totals,omitempty"`
+	// Families are the families of faults that such a test must try.
+	Families []family.Family `json:"families,omitempty"`
 	// Shrunk has an entry for each cause that this case is the first random run of its lock to show.
 	Shrunk []Shrunk `json:"shrunk,omitempty"`
 	// Margin is set if the case has tested a margin. Its findings then come from there, and not from Run.

@@ -3,31 +3,43 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-io/holdfast/checker/checks"
 	"github.com/holdfast-io/holdfast/core/family"
+	"github.com/holdfast-io/holdfast/core/lists"
 )
 
 // randomTest is the runs of one lock in one scenario with a random nemesis.
 type randomTest struct {
-	lock, scenario string
-	hasBounds      bool
+	lock, scenario, topology string
+	hasBounds                bool
+	// families are those that it must try.
+	families []family.Family
 	Totals
 }
 
 // randomTests returns the report's random tests, in the order of their cases.
-func (r *Report) randomTests() (all []*randomTest) {
+func (r *Report) randomTests() []*randomTest {
+	return r.groupRandom(func(*Case) string { return "" })
+}
+
+// groupRandom is like [Report.randomTests], but keeps apart the cases whose topologies differ.
+func (r *Report) groupRandom(topologyOf func(*Case) string) (all []*randomTest) {
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		if !c.IsRandom() || c.Part > 0 {
 			continue
 		}
-		n := slices.IndexFunc(all, func(t *randomTest) bool { return t.lock == c.Lock && t.scenario == c.Scenario })
+		test := &randomTest{lock: c.Lock, scenario: c.Scenario, topology: topologyOf(c), hasBounds: c.Within.File != ""}
+		n := slices.IndexFunc(all, func(t *randomTest) bool {
+			return t.lock == test.lock && t.scenario == test.scenario && t.topology == test.topology
+		})
 		if n < 0 {
-			test := &randomTest{lock: c.Lock, scenario: c.Scenario, hasBounds: c.Within.File != ""}
 			n, all = len(all), append(all, test)
 		}
 		all[n].Add(c.AllRuns())
+		all[n].families = lists.AppendNew(all[n].families, c.Families...)
 	}
 	return all
 }
@@ -44,9 +56,18 @@ func (r *Report) collectRandomGaps() {
 			}
 		}
 		r.NotTested = kept
-		if reason := t.whyWeak(); reason != "" {
-			r.NotTested = append(r.NotTested, Gap{Lock: t.lock, Scenario: t.scenario, Reason: reason, State: New})
+	}
+	// What has struck on one topology shows nothing about another.
+	for _, t := range r.groupRandom(func(c *Case) string { return c.Topology }) {
+		gap := Gap{Lock: t.lock, Scenario: t.scenario}
+		gap.Reason, gap.State = t.whyWeak(len(r.Shards.Missing()) > 0)
+		if gap.Reason == "" {
+			continue
 		}
+		if t.topology != "" {
+			gap.Reason = "on " + t.topology + ", " + gap.Reason
+		}
+		r.NotTested = append(r.NotTested, gap)
 	}
 }
 
@@ -72,33 +93,50 @@ func (t *randomTest) weigh(g *Gap) bool {
 const leastHeldPercent = 5
 
 // whyWeak returns why the runs have tested little, or "". Too strong a nemesis lets nobody hold the lock, and too
-// weak a one disturbs no holder.
-func (t *randomTest) whyWeak() string {
+// weak a one disturbs no holder. A shard need not have every family, because the merged result is judged again.
+func (t *randomTest) whyWeak(isShard bool) (reason string, _ State) {
 	injected, metHold, needsFaults := 0, 0, !t.hasBounds
 	for _, f := range family.All() {
 		count, wasDrawn := t.Figures[f.FigureInjected()]
 		injected, metHold, needsFaults = injected+count, metHold+t.Figures[f.FigureMetHold()], needsFaults || wasDrawn
 	}
-	moreFaults := "use a longer --time-limit"
+	moreFaults, everyFamily := "use a longer --time-limit", "Use a longer --time-limit"
 	if !t.hasBounds {
 		moreFaults += ", or a shorter --nemesis-interval"
+		everyFamily += ", or leave them out of --nemesis"
 	}
+	missed := t.missedFamilies()
 	switch {
 	case t.Judged == 0 || t.Missing > 0 || 2*t.Inconclusive[checks.Coverage] >= t.Runs: // another gap explains that
-		return ""
+		return "", ""
 	case t.HeldPercent() < leastHeldPercent && !t.hasBounds: // their work may be that short
 		return fmt.Sprintf("the lock was held for less than %d %% of the time: "+
-			"use fewer families in --nemesis, or a longer --nemesis-interval", leastHeldPercent)
+			"use fewer families in --nemesis, or a longer --nemesis-interval", leastHeldPercent), New
 	case t.Figures[family.FigureUncontended] == t.Judged:
-		return "no client asked for the lock while another held it"
+		return "no client asked for the lock while another held it", New
+	case missed != "" && !isShard:
+		return "these families of faults never met a hold: " + missed + ". " + everyFamily, New
 	case !needsFaults:
-		return ""
+		return "", ""
 	case injected == 0:
-		return "no fault was injected: " + moreFaults
+		return "no fault was injected: " + moreFaults, New
 	case metHold == 0:
-		return "no fault met a hold: " + moreFaults
+		return "no fault met a hold: " + moreFaults, New
+	case missed != "":
+		return "these families of faults must meet a hold in another shard: " + missed, Tolerated
 	}
-	return ""
+	return "", ""
+}
+
+// missedFamilies lists the families that the test must try, and whose faults have never met a hold.
+func (t *randomTest) missedFamilies() string {
+	var missed []string
+	for _, f := range t.families {
+		if t.Figures[f.FigureMetHold()] == 0 {
+			missed = append(missed, string(f))
+		}
+	}
+	return strings.Join(missed, ", ")
 }
 
 // unfinishedGaps returns the runs of a random case that have no result.

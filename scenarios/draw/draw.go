@@ -5,7 +5,8 @@
 // A test has two kinds of run. [Short] lasts a few TTLs, draws its own workload, and has a few kinds of fault, aimed
 // at steps of calls and at single messages. Leaving the other kinds out keeps them from hiding what these would show.
 // [Long] has one workload and all families of faults at once, for what needs accumulated state or a coincidence.
-// [Runs] divides a time limit into both. A test within a team's bounds has only runs of [Within] instead.
+// [Runs] divides a time limit into both. Two of its first short runs are tours, in which every family strikes a hold.
+// A test within a team's bounds has only runs of [Within] instead.
 //
 // A short run lasts 1.5 to 4 TTLs. It draws a TTL of 0.8 to 10 s, unless the TTL is given, the interval between faults
 // is in seconds, or the run has real servers or elections. It has one node or a primary with a replica, or three to

@@ -30,17 +30,7 @@ var longFamilies = []family.Family{
 // Each family also has its own random stream. Leaving one out therefore does not move the others, and a longer
 // run begins like a shorter one.
 func Long(s *scenarios.Scenario, o Options) (*scenarios.Scenario, []family.Family) {
-	g := newGenerator(s, o)
-	if s.Drawn.Nodes && o.Lock.Quorum && o.Topology != cluster.Replicated {
-		g.deploy(cluster.Independent, 0)
-	} else if s.Drawn.Nodes {
-		g.deploy(cluster.Replicated, 3)
-	}
-	g.fixDeployment()
-	if s.Drawn.Workload {
-		g.setUsualWorkload()
-		g.run.Suit(o.Lock)
-	}
+	g := newUsualGenerator(s, o)
 	var plan nemesis.Plan
 	var supported []family.Family
 	for _, f := range longFamilies {
@@ -55,6 +45,22 @@ func Long(s *scenarios.Scenario, o Options) (*scenarios.Scenario, []family.Famil
 	}
 	g.run.Nemesis = append(g.run.Nemesis, inOrderOfTime(plan)...)
 	return g.run, supported
+}
+
+// newUsualGenerator returns a generator whose run has the usual nodes and workload, unless the scenario states them.
+func newUsualGenerator(s *scenarios.Scenario, o Options) *generator {
+	g := newGenerator(s, o)
+	if s.Drawn.Nodes && o.Lock.Quorum && o.Topology != cluster.Replicated {
+		g.deploy(cluster.Independent, 0)
+	} else if s.Drawn.Nodes {
+		g.deploy(cluster.Replicated, 3)
+	}
+	g.fixDeployment()
+	if s.Drawn.Workload {
+		g.setUsualWorkload()
+		g.run.Suit(o.Lock)
+	}
+	return g
 }
 
 func inOrderOfTime(plan nemesis.Plan) nemesis.Plan {

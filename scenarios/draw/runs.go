@@ -40,7 +40,7 @@ const (
 	// SeedStride separates the seeds of the runs of a test. The first run has the test's seed, and the runs of two
 	// nearby seeds have nothing in common.
 	SeedStride = 1_000_000
-	// One run in longPeriod is long, beginning with the one after firstLong short ones.
+	// Apart from tours, one run in longPeriod is long, beginning with the one after firstLong short ones.
 	longPeriod = 40
 	firstLong  = 9
 )
@@ -49,12 +49,17 @@ const (
 // that run's seed, so a test with the seed and the length of a run consists of just that run.
 func Runs(t Test) iter.Seq[Run] {
 	return func(yield func(Run) bool) {
-		r := Run{Seed: t.Seed}
-		for left := t.TimeLimit; left > 0; left -= r.Length {
+		var r Run
+		for left, next := t.TimeLimit, t.Seed; left > 0; left -= r.Length {
+			if t.Bounds.IsZero() && t.hasShortRuns() && slices.Contains(tourRounds, r.Round) {
+				r.Seed = tourSeed(next)
+			} else {
+				r.Seed, next = next, next+SeedStride
+			}
 			if r = t.complete(r, left); !yield(r) {
 				return
 			}
-			r.Round, r.Seed = r.Round+1, r.Seed+SeedStride
+			r.Round++
 		}
 	}
 }
@@ -84,10 +89,10 @@ var drawnTTLs = []time.Duration{
 
 // TTL returns the TTL that a seed draws for a run, if its test has none of its own.
 func TTL(seed uint64, isShort bool) time.Duration {
-	if isShort {
+	if isShort && !isTour(seed) {
 		return pick(newSource(seed, "ttl"), drawnTTLs...)
 	}
-	return time.Second // a long run with a long TTL would use up the time limit
+	return time.Second // a long run or a tour with a long TTL would use up the time limit
 }
 
 func (t Test) ttl(r Run) time.Duration {
@@ -98,22 +103,28 @@ func (t Test) ttl(r Run) time.Duration {
 	return ttl
 }
 
-func (t Test) isShort(seed uint64) bool {
+// hasShortRuns reports whether the scenario leaves a run free to be short.
+func (t Test) hasShortRuns() bool {
 	s := t.Scenario
 	hasTimeline := len(s.Nemesis) > 0 || len(s.Workload.Windows) > 0
 	// A test as a whole needs contention and a fault that meets a hold. Other requirements are for each run.
 	ofEachRun := s.Coverage
 	ofEachRun.Contention, ofEachRun.FaultOverlapsOp = false, false
-	if hasTimeline || ofEachRun != (history.Coverage{}) {
-		return false
-	}
+	return !hasTimeline && ofEachRun == history.Coverage{}
+}
+
+func (t Test) isShort(seed uint64) bool {
 	hasLongRuns := slices.ContainsFunc(t.Families, func(f family.Family) bool { return slices.Contains(longFamilies, f) })
-	return !hasLongRuns || seed/SeedStride%longPeriod != firstLong
+	isLong := hasLongRuns && seed/SeedStride%longPeriod == firstLong && !isTour(seed)
+	return t.hasShortRuns() && !isLong
 }
 
 // shortLength leaves room for a round of the scenario's own workload.
 func (t Test) shortLength(r Run) time.Duration {
 	length := ShortLength(r.Seed).Of(r.TTL)
+	if isTour(r.Seed) {
+		length = tourLength(len(t.Families)).Of(r.TTL)
+	}
 	if w := t.Scenario.Workload; !t.Scenario.Drawn.Workload {
 		length += w.Hold.Of(r.TTL) + w.Think.Of(r.TTL)
 	}

@@ -13,6 +13,9 @@ import (
 // Short returns a scenario with a few kinds of fault, aimed at steps and at single messages, and the families of those
 // kinds. It also draws what [scenarios.Scenario.Drawn] lists. The caller sets the length; see [ShortLength].
 func Short(s *scenarios.Scenario, o Options) (*scenarios.Scenario, []family.Family) {
+	if isTour(o.Seed) {
+		return tour(s, o)
+	}
 	g := newGenerator(s, o)
 	g.run.Coverage = history.Coverage{} // one short run need not cover anything
 	if s.Drawn.Nodes {

@@ -208,6 +208,7 @@ func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 			c.Reason = s.whyNotRun(ctx, j)
 		}
 		c.Totals, c.Omitted = &totals, slices.Concat(j.omitted, j.Within.Bounds.Omitted(j.TTL))
+		s.addFamilies(ctx, &c, j)
 		cases = append(cases, c)
 	}
 	return cases
