@@ -22,7 +22,8 @@ func TestAnAddedCaseIsJudgedAsInItsFile(t *testing.T) {
 		alone, added := r.ExitCode, r.Cases[0]
 		added.Index, added.Added = 1, Addition{File: "holdfast.yaml", FailOn: c.failOn}
 		r.Cases = append(r.Cases, added)
-		if r.Evaluate(); alone != c.alone || r.ExitCode != c.all {
+		r.Evaluate()
+		if alone != c.alone || r.ExitCode != c.all {
 			t.Errorf("%s: the exit codes are %d and %d, want %d and %d", name, alone, r.ExitCode, c.alone, c.all)
 		}
 		r.Adopt(&Baseline{Findings: r.Acceptable()})

@@ -255,7 +255,8 @@ func (r *Report) state(c *Case, f rating, all []rating) (_ State, spread string)
 	}
 	// If a run also has a finding that is the lock's fault, data loss on its servers is incidental.
 	isSearched := c.Part > 0 && !c.IsRandom()
-	waivable := isSearched || r.countsCauses(c) && slices.ContainsFunc(all, func(o rating) bool { return o.Severity != checks.Limit })
+	isOwnFault := func(o rating) bool { return o.Severity != checks.Limit }
+	waivable := isSearched || r.countsCauses(c) && slices.ContainsFunc(all, isOwnFault)
 	isKnown, spread := r.compareWithBaseline(f)
 	switch {
 	case f.isHarm:
