@@ -150,7 +150,9 @@ func (s *soak) execute(ctx context.Context, batch []*Example) {
 		}
 		e.Run = *run
 		if run.Failure == judge.FailureInterrupted {
-			s.removeFiles(e)
+			if archive.FinishedHistory(s.jobOf(e).Dir(s.root)) == "" { // an earlier result may have kept that run
+				s.removeFiles(e)
+			}
 			continue
 		}
 		if !e.HasFailed() {
@@ -161,7 +163,7 @@ func (s *soak) execute(ctx context.Context, batch []*Example) {
 			s.watcher.unstartable.Store(jobs[i].Lock, true)
 		}
 		if s.add(e) {
-			s.watcher.see(s.caseOf(e))
+			s.watcher.see(s.exampleCase(e))
 		}
 	}
 	if time.Since(s.saved) >= saveEvery {
@@ -178,8 +180,8 @@ func (s *soak) save() {
 	s.saved = time.Now()
 }
 
-func (s *soak) caseOf(e *Example) judge.Case {
-	c := withRun(caseOf(s.jobOf(e)), e.Run)
+func (s *soak) exampleCase(e *Example) judge.Case {
+	c := withRun(s.caseOf(s.jobOf(e)), e.Run)
 	c.Part, c.Run.Scenario = e.Part, c.Scenario // a run that failed early knows only its path
 	return c
 }
@@ -188,7 +190,7 @@ func (s *soak) caseOf(e *Example) judge.Case {
 func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 	firsts := map[int]judge.Case{}
 	for _, e := range s.examples() {
-		if c := s.caseOf(e); e.Part == 0 {
+		if c := s.exampleCase(e); e.Part == 0 {
 			firsts[e.Index] = c
 		} else {
 			cases = append(cases, c)
@@ -197,7 +199,7 @@ func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 	for _, j := range s.jobs {
 		c, wasRun := firsts[j.Index]
 		if !wasRun {
-			c = caseOf(j)
+			c = s.caseOf(j)
 		}
 		t := s.tests[j.Index]
 		totals := t.Totals
@@ -206,6 +208,7 @@ func (s *soak) cases(ctx context.Context) (cases []judge.Case) {
 			c.Reason = s.whyNotRun(ctx, j)
 		}
 		c.Totals, c.Omitted = &totals, slices.Concat(j.omitted, j.Within.Bounds.Omitted(j.TTL))
+		s.addFamilies(ctx, &c, j)
 		cases = append(cases, c)
 	}
 	return cases
@@ -219,7 +222,7 @@ func (g Gate) runRandom(ctx context.Context, jobs []Job) (cases []judge.Case, fi
 		var err error
 		if g.Runner.Root, cleanUp, err = g.Runner.Executor.Scratch(); err != nil {
 			for _, j := range jobs {
-				cases = append(cases, withRun(caseOf(j), runs.Failed(j.Job, err)))
+				cases = append(cases, withRun(g.caseOf(j), runs.Failed(j.Job, err)))
 			}
 			return cases, func(*judge.Report) {}
 		}
