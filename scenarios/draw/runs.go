@@ -2,6 +2,7 @@ package draw
 
 import (
 	"iter"
+	"math"
 	"slices"
 	"time"
 
@@ -62,6 +63,12 @@ func Runs(t Test) iter.Seq[Run] {
 			r.Round++
 		}
 	}
+}
+
+// IsReplay reports whether the test consists of exactly one whole short run, as its Replay line asks for.
+func (t Test) IsReplay() bool {
+	r := t.complete(Run{Seed: t.Seed}, math.MaxInt64)
+	return r.IsShort && r.Length == t.TimeLimit
 }
 
 // complete returns a run with what its seed decides, given the time that is left.
