@@ -34,6 +34,9 @@ func loadRates(d *dependencies, x exploration, b bounds.Bounds) (*optionRates, e
 		return nil, usage(try, "%s does not say how often the lock is taken: add every or work", file)
 	}
 	lock, _ := d.Find(x.Lock) // it has been validated
+	if b.DeploymentOf(lock).TTL == 0 { // the verdict is unknown then, and there are no options
+		return nil, nil
+	}
 	setting.Lock, setting.Server, setting.IsWorkOnlyTiming = x.Lock, x.Server, true
 	setting.Question = setting.Within(b, lock)
 	inputs, err := setting.Load()

@@ -63,7 +63,7 @@ func TestRandomRunsAgreeWithSearchOnEarlierMisses(t *testing.T) {
 		dimension    bounds.Dimension
 	}{
 		"a renewal of two requests": {
-			"reference", "{work: 6s, pause: 1s, late-message: 2s, resource: plain, harm: [lost-update]}", bounds.Pause,
+			"reference", "{ttl: 10s, work: 6s, pause: 1s, late-message: 2s, harm: [lost-update]}", bounds.Pause,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -89,7 +89,7 @@ func TestRandomRunsFindHarmInUnsafeBounds(t *testing.T) {
 		{"basic", "{ttl: 2s, work: 1.8s, clock-rate: 50%}"},
 		{"watchdog", "{ttl: 2s, work: 6s, cut-off: 3s}"},
 		{"redlock", "{ttl: 2s, nodes: 3, work: 1s, crash: {aof: none}}"},
-		{"reference", "{work: 6s, pause: 6s, late-message: 2s, resource: plain, harm: [lost-update]}"},
+		{"reference", "{ttl: 10s, work: 6s, pause: 6s, late-message: 2s, resource: plain, harm: [lost-update]}"},
 	} {
 		q := parseQuestion(t, c.lock, c.bounds)
 		if !slices.ContainsFunc(randomJobs(t, q, 1), func(j archive.Job) bool { return harmOf(t, j) != "" }) {

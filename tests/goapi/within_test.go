@@ -43,7 +43,7 @@ func TestWithin(t *testing.T) {
 		{"missing file", holdfast.Config{New: basic.New, Within: "missing.yaml"}, false, "read bounds"},
 	}
 	dir := t.TempDir()
-	const content = "{work: 5s, pause: 4s, clock-step: {by: 2s}}"
+	const content = "{ttl: 10s, work: 5s, pause: 4s, clock-step: {by: 2s}}"
 	if err := os.WriteFile(filepath.Join(dir, file), []byte(content), 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@
 //	stores.go     what differs for etcd, ZooKeeper and PostgreSQL
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
+//	ttl.go        the answer for bounds without a TTL
 //	witness.go    the scenario that shows a harm, and its description
 //	causes.go     every independent cause of harm
 //	remedies.go   the smallest sets of changes that remove them; changes.go has what can be changed
@@ -36,6 +37,7 @@
 //
 // The answer is unknown in these cases:
 //
+//   - Neither the bounds nor the lock state a TTL.
 //   - A run fails, and no other shows the harm.
 //   - The simulator cannot run the lock or a fault.
 //   - The holder never gets the lock without a fault, for example because it needs all nodes.
@@ -65,6 +67,7 @@ import (
 
 // Bounds are a team's limits. A fault whose size or number of nodes is zero does not happen.
 type Bounds struct {
+	// TTL is 0 if it was not stated. Only a lock with a fixed TTL then gets a verdict.
 	TTL time.Duration `json:"ttl_ns"`
 	// Nodes is the number of independent nodes of a quorum lock. Other locks ignore it.
 	Nodes int `json:"nodes"`
@@ -184,7 +187,10 @@ func (b Bounds) Dimensions() []Dimension {
 	if b.Failover.Lag > 0 {
 		dimensions = append(dimensions, FailoverLag, FailoverDowntime)
 	}
-	return append(dimensions, TTL)
+	if b.TTL > 0 {
+		dimensions = append(dimensions, TTL)
+	}
+	return dimensions
 }
 
 // Effective lists the dimensions that affect a search. Those of faults do not if the bounds allow no fault.
@@ -228,7 +234,10 @@ func (b Bounds) With(d Dimension, value float64) Bounds {
 }
 
 // HasFaults reports whether any fault may strike a hold.
-func (b Bounds) HasFaults() bool { return b.AtOnce > 0 && len(b.faults()) > 0 }
+func (b Bounds) HasFaults() bool { return b.MostFaults() > 0 }
+
+// MostFaults returns the largest number of faults that may strike one hold.
+func (b Bounds) MostFaults() int { return min(b.AtOnce, len(b.faults())) }
 
 // only returns the bounds with only the given kinds of fault, in the same deployment.
 func (b Bounds) only(faults ...Fault) Bounds {

@@ -60,7 +60,7 @@ func TestCausesAndRemedies(t *testing.T) {
 			[]string{"crash downtime + TTL", "TTL + fence", "TTL + persistence (aof)"}},
 		{"a fence is enough against a lost update", "basic", "work: 1s, pause: 1h, harm: lost-update",
 			[]string{"a pause (lost update)"}, []string{"fence", "pause"}},
-		{"jobs that fail have remedies too", "basic+fence", "work: 12s, harm: lost-update",
+		{"jobs that fail have remedies too", "basic+fence", "work: 12s, harm: lost-update" + guarded,
 			nil, []string{"TTL", "work"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -72,7 +72,7 @@ func TestCausesAndRemedies(t *testing.T) {
 
 func TestALockThatFinishesNoJobDoesNotPass(t *testing.T) {
 	for lock, why := range map[string]string{"basic+fence": "refuses", "redlock-checks": "gives up"} {
-		r := New(lockNamed(t, lock)).Verdict(t.Context(), parse(t, "work: 1m, harm: lost-update"))
+		r := New(lockNamed(t, lock)).Verdict(t.Context(), parse(t, "work: 1m, harm: lost-update"+guarded))
 		if r.Verdict != NoProgress || r.ExitCode() == 0 || !strings.Contains(r.Unfinished, why) {
 			t.Errorf("%s:\n%s", lock, r.Text())
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/text"
-	"github.com/holdfast-io/holdfast/internal/world/leases"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -65,10 +64,8 @@ func (l Lock) settings(b Bounds) []setting {
 // utmost returns the bounds with each of the settings changed as far as is reasonable.
 func (l Lock) utmost(b Bounds, settings []setting) Bounds {
 	d, yours := l.deploy(b)
-	longestHold := yours.Work + yours.Pause + yours.ClockStep.By + yours.LateMessage + yours.CutOff
 	if slices.ContainsFunc(settings, func(s setting) bool { return s.Bound == TTL }) { // downtimes follow it
-		ttl := max(reach*b.TTL, 2*longestHold).Round(time.Second)
-		b.TTL = max(min(ttl, MaxDuration, leases.Granted(d.topology).Most), b.TTL)
+		b.TTL = max(d.longTTL(yours), b.TTL)
 	}
 	for _, s := range settings {
 		switch {

@@ -19,14 +19,14 @@ func (b Bounds) File() string {
 	for _, harm := range b.Harms {
 		harms = append(harms, string(harm))
 	}
-	add(true, "ttl: %s", text.Duration(b.TTL))
+	add(b.TTL > 0, "ttl: %s", text.Duration(b.TTL))
 	add(true, "nodes: %d", b.Nodes)
 	add(b.Topology != "", "topology: %s", b.Topology)
 	add(true, "resource: %s", b.Resource)
 	add(b.ClientTimeout > 0, "client-timeout: %s", text.Duration(b.ClientTimeout))
 	add(true, "work: %s", text.Duration(b.Work))
 	add(b.ClockRate > 0, "clock-rate: %s", ClockRate.Format(b.ClockRate))
-	add(true, "at-once: %d", b.AtOnce)
+	add(b.AtOnce < MaxAtOnce, "at-once: %d", b.AtOnce)
 	add(b.Pause > 0, "pause: %s", text.Duration(b.Pause))
 	add(b.ClockStep.By > 0, "clock-step: {by: %s, nodes: %d}", text.Duration(b.ClockStep.By), b.ClockStep.Nodes)
 	add(b.LateMessage > 0, "late-message: %s", text.Duration(b.LateMessage))

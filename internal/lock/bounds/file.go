@@ -42,11 +42,12 @@ const (
 	minClientTimeout = 10 * time.Millisecond // several round trips of the simulator
 )
 
-// Default returns the values of omitted keys. It has no work, which is required.
+const badTTL = "a TTL of %v is out of range: use whole milliseconds, and at least %v"
+
+// Default returns the values of omitted keys, which are the worst case. It has no work, which is required, and no TTL,
+// because no value is the worst.
 func Default() Bounds {
-	return Bounds{
-		TTL: 10 * time.Second, Nodes: 5, Resource: scenarios.Guarded, AtOnce: 2, Harms: []Harm{TwoHolders, LostUpdate},
-	}
+	return Bounds{Nodes: 5, Resource: scenarios.Plain, AtOnce: MaxAtOnce, Harms: []Harm{TwoHolders, LostUpdate}}
 }
 
 // document is the file representation of [Bounds]. It has no spans, because no bound grows with the TTL.
@@ -93,7 +94,7 @@ func Load(path string) (Bounds, error) {
 // Parse parses a bounds file. The error joins all problems, each a [*scenarios.Error] with its position.
 func Parse(file string, data []byte) (Bounds, error) {
 	b := Default()
-	doc := document{TTL: yamlfile.Duration(b.TTL), Nodes: b.Nodes, Resource: b.Resource, AtOnce: b.AtOnce}
+	doc := document{Nodes: b.Nodes, Resource: b.Resource, AtOnce: b.AtOnce}
 	doc.ClockStep.Nodes, doc.Crash.Nodes = 1, 1
 	err := scenarios.ReadDocument(file, data, &doc, compiledSchema(), func(p *scenarios.Places) {
 		b = doc.bounds(p)
@@ -113,6 +114,9 @@ func (f *document) bounds(p *scenarios.Places) Bounds {
 		Pause: rounded(f.Pause), LateMessage: rounded(f.LateMessage), CutOff: rounded(f.CutOff),
 		Failover: Failover{Lag: rounded(f.Failover.Lag), DownAtLeast: rounded(f.Failover.DownAtLeast)},
 		Harms:    Default().Harms, ClientTimeout: rounded(f.Timeout),
+	}
+	if p.Has("/ttl") && b.TTL == 0 {
+		p.Fail("/ttl", badTTL, b.TTL, MinTTL)
 	}
 	if p.Has("/clock-step") {
 		b.ClockStep = Step{By: rounded(f.ClockStep.By), Nodes: f.ClockStep.Nodes}
@@ -169,8 +173,9 @@ func (b Bounds) check(fail func(path, format string, args ...any)) {
 		switch {
 		case d == Work && value == 0:
 			fail(path, "the work is missing or zero: set work: to the longest time from the read to the write")
+		case value == 0:
 		case d == TTL && (value < MinTTL || value%time.Millisecond != 0):
-			fail(path, "a TTL of %v is out of range: use whole milliseconds, and at least %v", value, MinTTL)
+			fail(path, badTTL, value, MinTTL)
 		case value < 0 || value > MaxDuration:
 			fail(path, "%s of %v is out of range: must be between 0 and 1h", d, value)
 		}

@@ -44,13 +44,16 @@ func TestFileIsReadBack(t *testing.T) {
 func TestUnlistedFaultsDoNotHappen(t *testing.T) {
 	want := Default()
 	want.Work = time.Second
-	if got := parse(t, "work: 1s"); !reflect.DeepEqual(got, want) || len(got.faults()) > 0 {
-		t.Errorf("\n got %+v\nwant %+v", got, want)
+	for _, file := range []string{"work: 1s", want.File()} {
+		got, err := Parse("bounds.yaml", []byte(file))
+		if err != nil || !reflect.DeepEqual(got, want) || got.HasFaults() || got.TTL != 0 {
+			t.Errorf("%v\n got %+v\nwant %+v", err, got, want)
+		}
 	}
 }
 
 func TestExample(t *testing.T) {
-	if b, err := Load(ExampleName); err != nil || len(b.faults()) != 4 {
+	if b, err := Load(ExampleName); err != nil || b.MostFaults() != 4 {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
@@ -79,6 +82,7 @@ func TestErrorsHaveTheirPlace(t *testing.T) {
 		"negative":             "work: 1s\npause: -1s\n",
 		"too long":             "work: 1s\ncrash: {aof: none, down-at-least: 2h}\n",
 		"short TTL":            "work: 1s\nttl: 5ms\n",
+		"zero TTL":             "work: 1s\nttl: 0\n",
 		"rate without percent": "work: 1s\nclock-rate: 0.1\n",
 		"rate out of range":    "work: 1s\nclock-rate: NaN%\n",
 		"too many nodes":       "work: 1s\nnodes: 10\n",

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,8 +18,12 @@ import (
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
+// parse returns the bounds with some keys. Their TTL is 10s unless it is given.
 func parse(t *testing.T, flow string) Bounds {
 	t.Helper()
+	if !strings.Contains(flow, "ttl:") {
+		flow += ", ttl: 10s"
+	}
 	b, err := Parse("bounds.yaml", []byte("{"+flow+"}"))
 	if err != nil {
 		t.Fatal(err)

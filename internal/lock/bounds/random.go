@@ -14,8 +14,11 @@ import (
 // bounds were read from file.
 func (b Bounds) Confine(j archive.Job, lock impl.Spec, file string) (archive.Job, error) {
 	d, b := Lock{Spec: lock}.deploy(b)
-	if d.topology == cluster.RedisCluster {
+	switch {
+	case d.topology == cluster.RedisCluster:
 		return j, errors.New("bounds do not apply to a lock on Redis Cluster")
+	case b.TTL == 0:
+		return j, errNoTTL
 	}
 	j.TTL, j.Topology = b.TTL, ""
 	j.Within.Within = judge.Within{File: file, Nodes: d.nodes}

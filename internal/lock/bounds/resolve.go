@@ -20,8 +20,11 @@ func (s *Search) calm(ctx context.Context, b Bounds, su setup) (script, *timelin
 	sc := script{work: time.Millisecond}
 	sc.deployment, b = s.lock.deploy(b)
 	sc.bounds = Bounds{TTL: b.TTL, ClientTimeout: b.ClientTimeout, minority: b.minority}
-	if sc.topology == cluster.RedisCluster {
+	switch {
+	case sc.topology == cluster.RedisCluster:
 		return sc, nil, errors.New("bounds cannot be searched on Redis Cluster")
+	case b.TTL == 0:
+		return sc, nil, errNoTTL
 	}
 	silence, err := s.longestSilence(ctx, sc)
 	if err != nil {

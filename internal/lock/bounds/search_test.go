@@ -18,7 +18,10 @@ import (
 // none stands for no harm where a number of faults is expected.
 const none = -1
 
-const pauseAndStep = "work: 5s, pause: 4s, clock-step: {by: 2s}"
+const (
+	pauseAndStep = "work: 5s, pause: 4s, clock-step: {by: 2s}"
+	guarded      = ", resource: guarded"
+)
 
 // questions have the fewest faults for two holders and for a lost update. The TTL is 10s unless it is given.
 var questions = []struct {
@@ -26,6 +29,7 @@ var questions = []struct {
 	holders, update    int
 }{
 	{"a pause and a step add up", "redlock", pauseAndStep, 2, 2},
+	{"all listed faults can strike one hold", "basic", "work: 2s, pause: 3s, late-message: 3s, clock-step: {by: 3s}", 3, 3},
 	{"one fault at a time", "redlock", pauseAndStep + ", at-once: 1", none, none},
 	{"the wait for a silent minority counts", "redlock", "work: 3.95s, pause: 4s, clock-step: {by: 2s}", 2, 2},
 	{"two majorities of four share two nodes", "redlock", pauseAndStep + ", nodes: 4", none, none},
@@ -36,18 +40,19 @@ var questions = []struct {
 	{"a late release deletes the next vote", "redlock", "work: 1s, late-message: 200ms", 1, 1},
 	{"also during a very short hold", "basic", "work: 1ms, late-message: 6s", 1, 1},
 	{"fast clocks need no fault", "redlock", "work: 9.6s, clock-rate: 5%", 0, 0},
-	{"a fence prevents only the lost update", "basic+fence", pauseAndStep, 2, none},
-	{"unless the resource ignores it", "basic+fence", pauseAndStep + ", resource: plain", 2, 2},
-	{"or its counter is lost", "basic+fence", "work: 5s, crash: {aof: everysec}", 1, 1},
+	{"a fence prevents only the lost update", "basic+fence", pauseAndStep + guarded, 2, none},
+	{"unless the bounds omit that the resource checks it", "basic+fence", pauseAndStep, 2, 2},
+	{"or its counter is lost", "basic+fence", "work: 5s, crash: {aof: everysec}" + guarded, 1, 1},
 	{"a resource can issue the tokens", "basic", pauseAndStep + ", resource: issuing", 2, none},
 	{"which replace those of the lock", "basic+fence", "work: 5s, crash: {aof: everysec}, resource: issuing", 1, none},
-	{"two majorities get one token", "redlock+fence", pauseAndStep, 2, 2},
-	{"also after a late release", "redlock+fence", "work: 5s, nodes: 3, late-message: 1s", 1, 1},
-	{"also on four nodes", "redlock+fence", "work: 5s, nodes: 4, late-message: 1s, clock-step: {by: 6s}", 2, 2},
+	{"two majorities get one token", "redlock+fence", pauseAndStep + guarded, 2, 2},
+	{"also after a late release", "redlock+fence", "work: 5s, nodes: 3, late-message: 1s" + guarded, 1, 1},
+	{"also on four nodes", "redlock+fence",
+		"work: 5s, nodes: 4, late-message: 1s, clock-step: {by: 6s}" + guarded, 2, 2},
 	{"less work is worse for a holder that checks", "redlock-checks", "work: 12s, pause: 2s", none, 1},
 	{"renewal covers long work", "watchdog", "work: 25s, pause: 6s", none, none},
 	{"but not a pause just before a renewal", "watchdog", "work: 25s, pause: 7s", 1, 1},
-	{"work that ends just before a renewal", "reference", "work: 5s, pause: 7s, resource: plain", none, 1},
+	{"work that ends just before a renewal", "reference", "work: 5s, pause: 7s", none, 1},
 	{"a crash that loses nothing ends the renewals", "watchdog", "work: 12s, crash: {aof: always}", 1, 1},
 	{"so does a cut-off", "watchdog", "work: 12s, cut-off: 3s", 1, 1},
 	{"a cut-off holds back the reply to a vote", "basic", "work: 7s, cut-off: 4s", 1, 1},

@@ -129,8 +129,8 @@ func TestABaselineKeepsAnUnsafeLockFromGettingWorse(t *testing.T) {
 
 func TestAMisspelledToleranceIsRefused(t *testing.T) {
 	valid := judge.Finding{Check: judge.ToleranceCheck, Tolerates: "1s"}
-	every, err := bounds.Parse("bounds.yaml", []byte("{work: 1s, pause: 1s, clock-step: {by: 1s}, late-message: 1s, "+
-		"cut-off: 1s, clock-rate: 1%, crash: {aof: none}, failover: {lag: 1s}}"))
+	every, err := bounds.Parse("bounds.yaml", []byte("{ttl: 10s, work: 1s, pause: 1s, clock-step: {by: 1s}, "+
+		"late-message: 1s, cut-off: 1s, clock-rate: 1%, crash: {aof: none}, failover: {lag: 1s}}"))
 	if err != nil {
 		t.Fatal(err)
 	}

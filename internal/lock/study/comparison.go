@@ -384,6 +384,8 @@ func (c *comparison) reproductionSection() {
 	c.block("sh", fmt.Sprintf("holdfast study comparison --seeds %d --out tests/studies/comparison.md", c.seeds))
 	key, _ := systems()[1].caseFor(faultCases()[0])
 	c.text("A single run with its timeline, and the first two questions for one system:")
-	c.block("sh", runs.Repeat(key.Job(1)), "holdfast explore etcd --within example --quick",
+	c.block("sh", runs.Repeat(key.Job(1)),
+		"(holdfast explore --print-bounds; echo 'resource: guarded') > bounds.yaml",
+		"holdfast explore etcd --within bounds.yaml --faults 2 --quick",
 		"holdfast run random-faults --lock etcd")
 }

@@ -27,6 +27,7 @@ const common = /** @type {Common} */ (/** @type {unknown} */ (globalThis));
 const required = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 const lockChoice = /** @type {HTMLSelectElement} */ (required("lock"));
+const resourceChoice = /** @type {HTMLSelectElement} */ (required("resource"));
 const boundFields = [...required("choices").querySelectorAll("input")].filter((input) => input.type === "number");
 const search = common.streamFrom("bounds", showAnswer);
 
@@ -64,17 +65,19 @@ function syncSlider(field, changed) {
  */
 function askAgain(changed, link) {
   const lock = lockChoice.value;
+  const resource = resourceChoice.value;
   for (const field of boundFields) syncSlider(field, changed);
   const numbers = Object.fromEntries(boundFields.map((field) => [field.name, field.valueAsNumber]));
   const entered = Object.entries(numbers).filter(([, value]) => Number.isFinite(value));
-  common.remember({ lock, ...Object.fromEntries(entered) }, link);
+  common.remember({ lock, resource, ...Object.fromEntries(entered) }, link);
   document.body.dataset.state = "stale";
   required("progress").textContent = "Searching for harm...";
 
   question.abort();
   question = new AbortController();
   const { signal } = question;
-  setTimeout(() => signal.aborted || search(JSON.stringify({ lock, numbers }), signal), changed ? settleMillis : 0);
+  const request = JSON.stringify({ lock, guarded: resource === "guarded", numbers });
+  setTimeout(() => signal.aborted || search(request, signal), changed ? settleMillis : 0);
 }
 
 /** @param {Answer} answer */
@@ -100,6 +103,7 @@ function followLink() {
   const link = common.linked();
   lockChoice.value = link.get("lock") ?? "";
   if (lockChoice.selectedIndex < 0) lockChoice.value = "redlock";
+  resourceChoice.value = link.get("resource") === "guarded" ? "guarded" : "plain";
   for (const field of boundFields) {
     const value = parseFloat(link.get(field.name) ?? "");
     field.value = Number.isFinite(value) ? String(value) : field.defaultValue;

@@ -49,7 +49,7 @@ func TestTable(t *testing.T) {
 		}
 		return map[bounds.Harm]Rate{bounds.TwoHolders: {b.Pause.Seconds(), 0.1, 123.4}, bounds.LostUpdate: {}}, nil
 	}
-	m, table := compare(t.Context(), t, named("watchdog"), "{work: 20s, pause: 12s}", Question{Yearly: yearly})
+	m, table := compare(t.Context(), t, named("watchdog"), "{ttl: 10s, work: 20s, pause: 12s}", Question{Yearly: yearly})
 	golden.Check(t, "table.txt", table)
 	t.Chdir(t.TempDir())
 	if err := m.SaveOptions("within"); err != nil {
@@ -62,7 +62,7 @@ func TestTable(t *testing.T) {
 }
 
 func TestAnOptionThatFinishesNoJobIsNotSafe(t *testing.T) {
-	m, table := compare(t.Context(), t, own.Basic(), "{work: 1m}", Question{})
+	m, table := compare(t.Context(), t, own.Basic(), "{ttl: 10s, work: 1m}", Question{})
 	fenced := m.Options[2]
 	if fenced.ID != fence || fenced.standing() != stuck || m.Cells(fenced)[1].Class == good {
 		t.Error(table)
@@ -72,7 +72,7 @@ func TestAnOptionThatFinishesNoJobIsNotSafe(t *testing.T) {
 func TestTheNameOfALockStaysText(t *testing.T) {
 	lock := own.Basic()
 	lock.Name = "<b>|```"
-	m, _ := compare(t.Context(), t, lock, "{work: 1s}", Question{})
+	m, _ := compare(t.Context(), t, lock, "{ttl: 10s, work: 1s}", Question{})
 	var markdown strings.Builder
 	if err := m.WriteMarkdown(&markdown, "options.png"); err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestAnInterruptKeepsTheRowsThatAreComplete(t *testing.T) {
 		}
 		return nil, ctx.Err()
 	}
-	m, table := compare(ctx, t, own.Basic(), "{work: 1s}", Question{Yearly: atFence})
+	m, table := compare(ctx, t, own.Basic(), "{ttl: 10s, work: 1s}", Question{Yearly: atFence})
 	if len(m.Options) != 1 || !m.Interrupted {
 		t.Errorf("interrupted: %v\n%s", m.Interrupted, table)
 	}

@@ -172,15 +172,7 @@ func (m *Memo) Notes() []string {
 	if m.hasRates {
 		notes = append(notes, "Per year: single faults, as often and as large as your risk file has them.")
 	}
-	var fenced []string
-	for _, o := range m.Options {
-		if o.lock != "" && o.Answer != nil && o.Answer.ChecksLockTokens() {
-			fenced = append(fenced, o.Name)
-		}
-	}
-	if len(fenced) > 0 {
-		notes = append(notes, strings.Join(fenced, ", ")+": the resource checks the lock's own fencing tokens.")
-	}
+	notes = append(notes, m.assumptionNotes()...)
 	for _, o := range m.Options {
 		problems := o.Problems
 		if o.Service != nil && o.Service.Unfinished != "" {
@@ -189,6 +181,28 @@ func (m *Memo) Notes() []string {
 		for _, problem := range problems {
 			notes = append(notes, fmt.Sprintf("%s: %s.", o.Name, problem))
 		}
+	}
+	return notes
+}
+
+// assumptionNotes returns each assumption of the alternatives once, after the names of the rows that rest on it. Those
+// of the team's lock follow the table anyway.
+func (m *Memo) assumptionNotes() []string {
+	var notes []string
+	names := map[string][]string{}
+	for _, o := range m.Options {
+		if o.lock == "" || o.Missing != "" {
+			continue
+		}
+		for _, assumption := range o.Assumed() {
+			if names[assumption] == nil {
+				notes = append(notes, assumption)
+			}
+			names[assumption] = append(names[assumption], o.Name)
+		}
+	}
+	for i, assumption := range notes {
+		notes[i] = fmt.Sprintf("Assumed for %s: %s.", strings.Join(names[assumption], ", "), assumption)
 	}
 	return notes
 }
@@ -214,5 +228,5 @@ func (m *Memo) Deployment() string {
 	add(b.Crash.Nodes > 0, "crashes of %s (aof: %s; down for at least %s)",
 		text.Nodes(b.Crash.Nodes), b.Crash.AOF, text.Duration(b.Crash.DownAtLeast))
 	add(b.Failover.Lag > 0, "failovers with a lag of %s", text.Duration(b.Failover.Lag))
-	return fmt.Sprintf("%s, and up to %s in one hold", strings.Join(parts, ", "), text.Count(b.AtOnce, "fault"))
+	return fmt.Sprintf("%s, and up to %s in one hold", strings.Join(parts, ", "), text.Count(b.MostFaults(), "fault"))
 }

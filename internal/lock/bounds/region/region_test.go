@@ -56,7 +56,7 @@ func (f formula) Limit(_ context.Context, b bounds.Bounds, harm bounds.Harm, d b
 // result returns the answer of the formula, with its limits.
 func (f formula) result(t *testing.T, file string) *bounds.Result {
 	t.Helper()
-	b, err := bounds.Parse("bounds", []byte(file))
+	b, err := bounds.Parse("bounds", []byte(strings.Replace(file, "{", "{ttl: 10s, ", 1)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -204,7 +204,8 @@ func TestTheNameOfALockStaysText(t *testing.T) {
 // No single bound has a limit here, and the two with the least margin would be harmful everywhere.
 func TestSeveralCausesStillHaveABoundary(t *testing.T) {
 	search := bounds.New(bounds.InProcess(own.Basic()))
-	b, err := bounds.Parse("bounds", []byte("{work: 4s, pause: 1m, crash: {aof: none}, at-once: 1, harm: two-holders}"))
+	const file = "{ttl: 10s, work: 4s, pause: 1m, crash: {aof: none}, at-once: 1, harm: two-holders}"
+	b, err := bounds.Parse("bounds", []byte(file))
 	if err != nil {
 		t.Fatal(err)
 	}

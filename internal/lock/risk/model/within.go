@@ -15,10 +15,10 @@ import (
 
 // Within returns the question for the deployment that bounds give its lock. Their TTL, nodes, topology, client
 // timeout and resource replace the question's, and their work replaces its holds. The frequencies and sizes of the
-// faults stay, and so does a resource that compares versions, which bounds cannot state.
+// faults stay. So do the TTL if the bounds have none, and a resource that compares versions, which they cannot state.
 func (q Question) Within(b bounds.Bounds, lock impl.Spec) Question {
 	d := b.DeploymentOf(lock)
-	q.TTL, q.Topology = d.TTL, d.Topology
+	q.TTL, q.Topology = cmp.Or(d.TTL, q.TTL), d.Topology
 	q.Nodes = cmp.Or(d.Nodes, b.Nodes) // a report compares any other lock with a quorum lock
 	q.Use.Hold, q.work, q.clientTimeout = b.Work, pauses.Log{}, b.ClientTimeout
 	switch {
