@@ -98,8 +98,11 @@ func (w *world) ResetClock(_ context.Context, name string) error {
 // Disconnect implements [cluster.Disconnector].
 func (w *world) Disconnect(_ context.Context, name string) error {
 	return w.onNode(name, func(*process) error {
-		if w.isDisconnected {
+		switch {
+		case w.isDisconnected:
 			return cluster.Impossible("it is already disconnected")
+		case w.hasTimers.Load():
+			return errTimers
 		}
 		w.isDisconnected = true
 		w.SetDisconnected(name, true)

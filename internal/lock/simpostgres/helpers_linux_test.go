@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
+	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/internal/lock/simpostgres"
 	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/world/sim"
@@ -28,6 +29,8 @@ type world struct {
 	t     testing.TB
 	ctx   context.Context
 	start time.Time
+	// changes describes the committed changes of rows so far.
+	changes []string
 }
 
 // inWorld calls f in a bubble, and returns why the world has ended the run, if it has.
@@ -41,15 +44,17 @@ func inWorld(t testing.TB, seed uint64, f func(*world)) (lost error) {
 	}
 	defer server.Close()
 	err = sim.Bubble(func() {
+		w := &world{t: t, ctx: context.Background()}
+		record := func(e *history.Entry) { w.changes = append(w.changes, e.Change+" "+e.Key) }
 		nodes, err := server.NewWorld(simbackend.Config{
-			Config:  sim.Config{Topology: cluster.Postgres, Nodes: 1, Clients: 3, Seed: seed},
+			Config:  sim.Config{Topology: cluster.Postgres, Nodes: 1, Clients: 3, Seed: seed, OnEntry: record},
 			Waiting: func() error { return nil }, OnLost: func(err error) { lost = err },
 		})
 		if err != nil {
 			t.Error(err)
 			return
 		}
-		w := &world{Nodes: nodes, t: t, ctx: context.Background(), start: time.Now()}
+		w.Nodes, w.start = nodes, time.Now()
 		f(w)
 		w.must(w.Close())
 		time.Sleep(time.Minute) // pgx closes broken connections in the background

@@ -5,6 +5,7 @@ package simpostgres
 import (
 	"encoding/base64"
 	"encoding/binary"
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -15,6 +16,9 @@ func message(kind byte, body string) string {
 
 func notice(text string) string { return message('N', "SINFO"+rowNotice+"M"+text+"\x00\x00") }
 
+// note returns a notice of the server's library, which has no severity.
+func note(text string) string { return message('N', rowNotice[1:]+"M"+text+"\x00\x00") }
+
 func changed(before, after string) string {
 	report := `{"table":"locks","key":["name","","id",""],"old":` + before + `,"new":` + after + `}`
 	return notice(base64.StdEncoding.EncodeToString([]byte(report)))
@@ -22,29 +26,32 @@ func changed(before, after string) string {
 
 func TestOnlyCommittedRowsAreReported(t *testing.T) {
 	const first, second, other = `{"name":"a","v":1}`, `{"name":"a","v":2}`, `{"name":"b","v":1}`
-	insert, idle, busy := changed("null", first), message('Z', "I"), message('Z', "T")
-	completed := func(command string) string { return message('C', command+"\x00") }
+	position := func(n int) string { return note(fmt.Sprintf(`{"position": %d}`, n)) }
+	fate := func(fate string, kept int) string { return note(fmt.Sprintf(`{"fate": %q, "kept": %d}`, fate, kept)) }
+	begin, insert, commit := position(1), changed("null", first), fate("committed", 0)
+	idle := message('Z', "I")
 	for name, c := range map[string]struct {
 		messages []string
 		want     string
 	}{
-		"an insert":           {[]string{insert, idle}, "put locks(a)"},
-		"an update":           {[]string{changed(first, second), idle}, "put locks(a)"},
-		"a delete":            {[]string{changed(first, "null"), idle}, "deleted locks(a)"},
-		"a new key":           {[]string{changed(first, other), idle}, "deleted locks(a), put locks(b)"},
-		"the same values":     {[]string{changed(first, first), idle}, ""},
-		"an open transaction": {[]string{insert, busy}, ""},
-		"a commit":            {[]string{insert, busy, completed("COMMIT"), busy}, "put locks(a)"},
-		"a rollback":          {[]string{insert, busy, completed("ROLLBACK"), idle}, ""},
-		"an error":            {[]string{insert, message('E', "\x00"), idle}, ""},
-		"a savepoint":         {[]string{insert, completed("SAVEPOINT"), completed("ROLLBACK"), idle}, "unknown "},
-		"unknown rows":        {[]string{notice("unknown rows"), idle}, "unknown "},
-		"the lock's notice":   {[]string{message('N', "SNOTICE\x00C00000\x00Mhello\x00\x00"), idle}, ""},
-		"TLS is declined":     {[]string{"N"}, ""},
+		"an insert":           {[]string{begin, insert, commit, idle}, "put locks(a)"},
+		"an update":           {[]string{begin, changed(first, second), commit}, "put locks(a)"},
+		"a delete":            {[]string{begin, changed(first, "null"), commit}, "deleted locks(a)"},
+		"a new key":           {[]string{begin, changed(first, other), commit}, "deleted locks(a), put locks(b)"},
+		"the same values":     {[]string{begin, changed(first, first), commit}, ""},
+		"an open transaction": {[]string{begin, insert, message('Z', "T")}, ""},
+		"a rollback":          {[]string{begin, insert, fate("rolled back", 0), begin, commit}, ""},
+		"a subtransaction": {
+			[]string{begin, insert, position(2), changed(first, "null"), fate("rolled back", 1), commit}, "put locks(a)",
+		},
+		"a prepared transaction": {[]string{begin, insert, fate("unknown", 0)}, "unknown "},
+		"unknown rows":           {[]string{begin, notice("unknown rows"), commit}, "unknown "},
+		"the lock's notice":      {[]string{message('N', "SNOTICE\x00C00000\x00Mhello\x00\x00"), idle}, ""},
+		"TLS is declined":        {[]string{"N"}, ""},
 	} {
 		var want string
 		for _, m := range c.messages {
-			if !strings.Contains(m, rowNotice) {
+			if !strings.Contains(m, rowNotice[1:]) {
 				want += m
 			}
 		}

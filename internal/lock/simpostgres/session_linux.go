@@ -33,6 +33,7 @@ func (s *session) whenResponsive(f func() error) {
 }
 
 func (s *session) Serve(r sim.Request) {
+	s.world.noteTimers(r.Raw)
 	s.whenResponsive(func() (err error) {
 		if s.isClosed {
 			return nil

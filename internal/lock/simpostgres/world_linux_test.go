@@ -227,6 +227,39 @@ func TestASessionEndsWhenTheServerLearnsOfIt(t *testing.T) {
 	}
 }
 
+func TestSilenceIsRefusedIfTheServerHasTCPTimers(t *testing.T) {
+	link := cluster.Link{From: "c1", To: node}
+	inSoundWorld(t, func(w *world) {
+		w.connect("c1").expect("SELECT set_config('TCP_Keepalives_Idle', '1', false); "+lock, "")
+		for fault, err := range map[string]error{
+			"cut":        w.Cut(w.ctx, link, cluster.Drop),
+			"delay":      w.Delay(w.ctx, link.Back(), time.Second),
+			"disconnect": w.Disconnect(w.ctx, node),
+		} {
+			if !errors.Is(err, cluster.ErrImpossible) {
+				t.Errorf("%s: got %v", fault, err)
+			}
+		}
+		w.must(w.Cut(w.ctx, cluster.Link{From: "c1", To: cluster.Resource}, cluster.Drop))
+		w.must(w.Cut(w.ctx, link, cluster.Reset))
+	})
+}
+
+func TestOnlyTheRowsThatTheServerKeepsAreReported(t *testing.T) {
+	inSoundWorld(t, func(w *world) {
+		s := w.connect("c1")
+		s.expect("CREATE TABLE t (name text PRIMARY KEY)", "")
+		s.expect("INSERT INTO t VALUES ('a')", "")
+		s.expect(`DO $$ BEGIN INSERT INTO t VALUES ('b');
+			BEGIN DELETE FROM t; RAISE 'undo'; EXCEPTION WHEN OTHERS THEN NULL; END; END $$`, "")
+		s.expect("BEGIN; SAVEPOINT s; INSERT INTO t VALUES ('c'); ROLLBACK TO s; DELETE FROM t WHERE name = 'a'; END", "")
+		s.expect("BEGIN; DELETE FROM t; ROLLBACK", "")
+		if got, want := strings.Join(w.changes, ", "), "put t(a), put t(b), deleted t(a)"; got != want {
+			t.Errorf("got the changes %q, want %q", got, want)
+		}
+	})
+}
+
 func TestADisconnectedServerAnswersNobody(t *testing.T) {
 	inSoundWorld(t, func(w *world) {
 		s := w.connect("c1")
