@@ -14,6 +14,7 @@
 //	trial.go      the runs that decide whether one plan does harm
 //	search.go     the verdict; limits.go has the value at which each bound changes it
 //	ttl.go        the answer for bounds without a TTL
+//	untried.go    the answer for bounds with a part that cannot be tried
 //	witness.go    the scenario that shows a harm, and its description
 //	causes.go     every independent cause of harm
 //	remedies.go   the smallest sets of changes that remove them; changes.go has what can be changed
@@ -38,6 +39,8 @@
 // The answer is unknown in these cases:
 //
 //   - Neither the bounds nor the lock state a TTL.
+//   - No harm is found, but the bounds have a failover of PostgreSQL or of a quorum lock's node, or a clock rate that
+//     shortens a lease of etcd or ZooKeeper by more than 30 ms. These cannot be tried.
 //   - A run fails, and no other shows the harm.
 //   - The simulator cannot run the lock or a fault.
 //   - The holder never gets the lock without a fault, for example because it needs all nodes.
@@ -50,9 +53,9 @@
 // # Other stores than Redis
 //
 // etcd and ZooKeeper have three members, and PostgreSQL has one server, whatever nodes and topology say. A crash
-// strikes the leader or any other member. A failover is a crash of one member, because a majority has every grant, and
-// PostgreSQL ignores it. The clock rate is not tried on etcd and ZooKeeper, whose leases follow a monotonic clock. The
-// TTL is whole seconds for etcd, and at most 40 s for ZooKeeper.
+// strikes the leader or any other member. A failover is a crash of one member, because a majority has every grant. The
+// leases of etcd and ZooKeeper follow a monotonic clock, whose rate holdfast cannot change. The TTL is whole seconds for
+// etcd, and at most 40 s for ZooKeeper.
 package bounds
 
 import (

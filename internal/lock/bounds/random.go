@@ -13,8 +13,11 @@ import (
 // Confine returns a job with a random nemesis whose runs stay within the bounds, as they apply to its lock. The
 // bounds were read from file.
 func (b Bounds) Confine(j archive.Job, lock impl.Spec, file string) (archive.Job, error) {
+	untried := Lock{Spec: lock}.whyUntried(b)
 	d, b := Lock{Spec: lock}.deploy(b)
 	switch {
+	case untried != "":
+		return j, errors.New(untried)
 	case d.topology == cluster.RedisCluster:
 		return j, errors.New("bounds do not apply to a lock on Redis Cluster")
 	case b.TTL == 0:

@@ -62,9 +62,13 @@ func (s *Search) AddRemedies(ctx context.Context, r *Result) {
 			break
 		}
 		if confirmed := m.confirm(ctx, set); confirmed != nil {
+			confirmed.withhold(r.untried)
 			r.Remedies = append(r.Remedies, Remedy{Changes: changesTo(confirmed.Bounds, set), Confirmed: confirmed})
 			size = len(set)
 		}
+	}
+	if r.untried != "" && len(r.Remedies) > 0 {
+		r.addGap("the changes may not be enough, because " + r.untried)
 	}
 	r.hasSoughtRemedies = ctx.Err() == nil || len(r.Remedies) > 0
 }
@@ -195,6 +199,8 @@ func (r *Result) RemedyHeading(table int) string {
 		return ""
 	case len(r.Remedies) == 0:
 		return fmt.Sprintf("No set of up to %d changes was found to be enough", maxChanges)
+	case len(r.Remedies[0].Changes) == 1 && r.untried != "":
+		return "Any one of these changes removes the harm that was found"
 	case len(r.Remedies[0].Changes) == 1:
 		return "Any one of these changes is enough"
 	case table == 0:

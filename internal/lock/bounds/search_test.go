@@ -63,7 +63,6 @@ var questions = []struct {
 	{"or its primary", "basic", "work: 5s, cut-off: 2s, failover: {lag: 10ms, down-at-least: 6s}", 2, 2},
 	{"a failover loses the key", "basic", "work: 5s, failover: {lag: 10ms}", 1, 1},
 	{"unless it outlasts the hold", "basic", "work: 5s, failover: {lag: 10ms, down-at-least: 6s}", none, none},
-	{"a quorum has no replicas", "redlock", "work: 5s, failover: {lag: 10ms}", none, none},
 	{"no key ever expires", "expiry-in-value", pauseAndStep, 2, 2},
 	{"which is no harm in itself", "expiry-in-value", "work: 5s, pause: 4s", none, none},
 	{"two clients that ask at once", "looks-then-sets", "work: 1s", 0, 0},

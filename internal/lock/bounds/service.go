@@ -12,18 +12,21 @@ import (
 type Service struct {
 	// Unfinished is why a job fails even without a fault, or "".
 	Unfinished string `json:"unfinished,omitempty"`
-	// Jobs is the number of jobs that were run, each with one fault of the largest size. If the bounds have no fault,
-	// it is the one job without. A job that has neither Completed nor Lost an update has given up, or was refused.
+	// Jobs is the number of jobs, each with one fault of the largest size. If the bounds have no fault, it is the one
+	// job without. A job has Completed, has Lost an update, or is Untried because this lock cannot get its fault. Any
+	// other has given up, or was refused.
 	Jobs      int `json:"jobs"`
 	Completed int `json:"completed"`
 	Lost      int `json:"lost"`
+	Untried   int `json:"untried,omitempty"`
 	// Wait is how long the rival waits if the holder's process dies at its grant. It is 0 if that is longer than
 	// WaitLimit.
 	Wait      time.Duration `json:"wait_ns"`
 	WaitLimit time.Duration `json:"wait_limit_ns"`
 }
 
-// faultPhases are when a fault strikes a job. They cover a third of the TTL, the usual interval of renewals.
+// faultPhases are when a fault strikes a job. They cover a third of the TTL, the usual interval of renewals,
+// or else most of the work.
 var faultPhases = []int{2, 5, 8}
 
 // ordinary returns the script of a job with the given faults on an ordinary day, with its rival. It reports false if
@@ -74,51 +77,65 @@ func (s *Search) checkProgress(ctx context.Context, r *Result) {
 	}
 }
 
-// Service measures how well the lock serves jobs.
+// Service measures how well the lock serves jobs. Every lock gets the same jobs from the same bounds.
 func (s *Search) Service(ctx context.Context, b Bounds) (v Service, err error) {
-	_, b = s.lock.deploy(b)
 	if v.Unfinished, err = s.whyUnfinished(ctx, b); err != nil {
 		return v, err
 	}
-	for _, faults := range jobsOf(b) {
-		sc, _, err := s.ordinary(ctx, b, faults...)
-		if err != nil {
-			return v, err
+	if !b.HasFaults() {
+		err = s.runJob(ctx, &v, b)
+	}
+	for _, fault := range b.faults() {
+		if b.AtOnce > 0 && err == nil {
+			err = s.runJobsWith(ctx, &v, b.only(fault))
 		}
-		v.Jobs++
-		switch o := s.observe(ctx, sc); {
-		case o.err != nil:
-			return v, o.err
-		case o.harms[LostUpdate] != "":
-			v.Lost++
-		case o.isApplied:
-			v.Completed++
-		}
+	}
+	if err != nil {
+		return v, err
 	}
 	v.Wait, v.WaitLimit, err = s.waitAfterCrash(ctx, b)
 	return v, err
 }
 
-// jobsOf returns the faults of each job that is measured.
-func jobsOf(b Bounds) (jobs [][]placement) {
+// runJobsWith counts the jobs that meet the only fault of the bounds.
+func (s *Search) runJobsWith(ctx context.Context, v *Service, b Bounds) error {
+	_, b = s.lock.deploy(b)
 	if !b.HasFaults() {
-		return [][]placement{nil}
+		v.Jobs, v.Untried = v.Jobs+len(faultPhases), v.Untried+len(faultPhases)
+		return nil
 	}
-	for _, fault := range b.faults() {
-		for _, phase := range faultPhases {
-			at := placement{fault: fault, point: inWork, phase: phase, cut: drops}
-			switch {
-			case fault == FaultLateMessage: // nothing is sent during the work, unless the lock renews
-				at.point, at.phase = atWrite, 0
-			case script{bounds: b}.startOf(phase) >= b.Work:
-				at.phase = 1
-			}
-			jobs = append(jobs, []placement{at})
+	for _, phase := range faultPhases {
+		at := placement{fault: b.faults()[0], point: inWork, phase: phase, cut: drops}
+		if at.fault == FaultLateMessage { // nothing is sent during the work, unless the lock renews
+			at.point, at.phase = atWrite, 0
+		}
+		if err := s.runJob(ctx, v, b, at); err != nil {
+			return err
 		}
 	}
-	return jobs
+	return nil
 }
 
+// runJob counts one job.
+func (s *Search) runJob(ctx context.Context, v *Service, b Bounds, faults ...placement) error {
+	sc, _, err := s.ordinary(ctx, b, faults...)
+	if err != nil {
+		return err
+	}
+	v.Jobs++
+	switch o := s.observe(ctx, sc); {
+	case o.err != nil:
+		return o.err
+	case o.harms[LostUpdate] != "":
+		v.Lost++
+	case o.isApplied:
+		v.Completed++
+	}
+	return nil
+}
+
+// waitAfterCrash measures the wait in two runs, so that it does not include the interval at which the rival polls. The
+// first finds the moment roughly. The second rival arrives shortly before it, and polls quickly.
 func (s *Search) waitAfterCrash(ctx context.Context, b Bounds) (wait, limit time.Duration, err error) {
 	sc, _, err := s.ordinary(ctx, b)
 	if err != nil {
@@ -127,9 +144,19 @@ func (s *Search) waitAfterCrash(ctx context.Context, b Bounds) (wait, limit time
 	limit = 2 * sc.bounds.TTL
 	sc.killsHolder, sc.retry = true, max(sc.retry/8, quickRetry)
 	sc.length = (sc.calm.granted + limit).Truncate(time.Second) + time.Second
-	o := s.observe(ctx, sc)
-	if o.err != nil {
-		return 0, limit, o.err
+	rough := s.observe(ctx, sc)
+	if rough.err != nil || rough.rivalGranted <= rough.granted {
+		return 0, limit, rough.err
 	}
-	return max(o.rivalGranted-o.granted, 0), limit, nil
+	lead := 2*sc.retry + time.Second // a lock may repeat its request within one call
+	sc.rival, sc.retry = max(sc.rival, justAfter(rough.rivalGranted-lead)), max(sc.retry/32, sameMoment)
+	exact := s.observe(ctx, sc)
+	if exact.err != nil {
+		return 0, limit, exact.err
+	}
+	wait = rough.rivalGranted - rough.granted
+	if exact.rivalGranted > exact.granted {
+		wait = min(wait, exact.rivalGranted-exact.granted)
+	}
+	return wait, limit, nil
 }

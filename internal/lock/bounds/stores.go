@@ -42,12 +42,8 @@ func (b Bounds) onStore(t cluster.Topology) Bounds {
 
 // storeAssumptions explains what [Bounds.onStore] has changed.
 func (d deployment) storeAssumptions(asked Bounds) (assumptions []string) {
-	switch {
-	case asked.Failover.Lag == 0:
-	case d.topology.HasLeader():
+	if asked.Failover.Lag > 0 && d.topology.HasLeader() {
 		assumptions = append(assumptions, "a majority has every grant, so a failover is only a crash of the leader")
-	default:
-		assumptions = append(assumptions, "the server has no replica, so it does not fail over")
 	}
 	if asked.Crash.Nodes > 0 && asked.Crash.AOF != "always" {
 		assumptions = append(assumptions, "a grant is on disk before it is acknowledged, so a crash loses none")

@@ -10,8 +10,10 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/text"
+	"github.com/holdfast-io/holdfast/nemesis"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
 
@@ -71,29 +73,39 @@ func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witn
 	return w, nil
 }
 
+// IsSetup reports whether a fault in the run of a witness only withholds the votes that a client does not need. Such a
+// step stands for contention, and not for a fault of the bounds, whose cut-off strikes all nodes.
+func (r *Result) IsSetup(f facts.Fault) bool {
+	isSpared := func(node string) bool {
+		return !slices.ContainsFunc(f.On, func(link string) bool { return slices.Contains(strings.Split(link, "->"), node) })
+	}
+	isPartialCut := f.Fault == nemesis.Cut{}.Kind() && slices.ContainsFunc(nodeNames(1, r.Nodes), isSpared)
+	return r.Topology == cluster.Independent && (isPartialCut || f.Fault == nemesis.ErrorReply{}.Kind())
+}
+
 // notableWait is the shortest wait of an acquire that a witness mentions.
 const notableWait = 50 * time.Millisecond
 
-// describeOutcome returns the times that decide a harm, counted from the holder's request. With the work and the
-// faults, they add up.
+// describeOutcome returns the times that decide a harm. They count from the start of the run, as in its diagram and
+// in the output of its replay.
 func (s script) describeOutcome(t *timeline, harm Harm) string {
-	since := func(at time.Duration) string { return text.Duration(max(at-t.asked, 0).Round(grain)) }
-	steps := []string{"the holder asks at 0s"}
+	format := func(at time.Duration) string { return text.Duration(at.Round(grain)) }
+	steps := []string{"the holder asks at " + format(t.asked)}
 	if wait := s.waitForMinority(cmp.Or(s.calm, t)); wait >= notableWait {
 		nodes := strings.Join(nodeNames(s.quorum()+1, s.nodes), " and ")
 		steps = append(steps, fmt.Sprintf("waits %s for the silent %s", text.Duration(wait.Round(grain)), nodes))
 	}
 	if t.granted-t.asked >= notableWait {
-		steps = append(steps, "gets the lock at "+since(t.granted))
+		steps = append(steps, "gets the lock at "+format(t.granted))
 	}
 	if renewed := t.lastRenewal(); renewed > 0 {
-		steps = append(steps, "last renews it at "+since(renewed))
+		steps = append(steps, "last renews it at "+format(renewed))
 	}
-	end := "believes that it has the lock until " + since(t.believed)
+	end := "believes that it has the lock until " + format(t.believed)
 	if harm == LostUpdate {
-		end = "writes at " + since(t.wrote)
+		end = "writes at " + format(t.wrote)
 	}
-	return fmt.Sprintf("%s; a rival gets the lock at %s", joinWithAnd(append(steps, end)), since(t.rivalGranted))
+	return fmt.Sprintf("%s; a rival gets the lock at %s", joinWithAnd(append(steps, end)), format(t.rivalGranted))
 }
 
 // waitForMinority returns how long the acquire of a run without faults has waited for nodes that it did not need.

@@ -73,6 +73,14 @@ func (v Verdict) Cell() string {
 	return map[Verdict]string{Unsafe: "yes", NoHarmFound: "none found", Unknown: "unknown"}[v]
 }
 
+// Cell is [Verdict.Cell], and tells what was not tried from what is unknown for another reason.
+func (a Answer) Cell() string {
+	if a.IsUntried {
+		return "not tried"
+	}
+	return a.Verdict.Cell()
+}
+
 // Story returns the set-up and the faults as one phrase.
 func (w *Witness) Story() string { return strings.Join(append([]string{w.Setup}, w.Steps...), "; ") }
 

@@ -72,7 +72,7 @@ func New(ctx context.Context, lock bounds.Lock, r *bounds.Result) *Page {
 	}
 	for i := range p.Witnesses {
 		w := &p.Witnesses[i]
-		if err := w.draw(ctx, lock, r.Bounds); err != nil {
+		if err := w.draw(ctx, lock, r); err != nil {
 			w.Problem = err.Error()
 		}
 	}
@@ -93,17 +93,19 @@ func (p *Page) addWitness(a bounds.Answer) {
 	}
 }
 
-func (w *witness) draw(ctx context.Context, lock bounds.Lock, b bounds.Bounds) error {
+func (w *witness) draw(ctx context.Context, lock bounds.Lock, r *bounds.Result) error {
 	scenario, err := scenarios.Parse("witness", []byte(w.Scenario))
 	if err != nil {
 		return err
 	}
-	h, err := lock.Run(ctx, scenario, b.TTL)
+	h, err := lock.Run(ctx, scenario, r.Bounds.TTL)
 	if err != nil {
 		return err
 	}
 	results := checker.Judge(h)
-	diagram, ok := ladder.Of(facts.Gather(reports.Tame(h)), results)
+	gathered := facts.Gather(reports.Tame(h))
+	gathered.Faults = slices.DeleteFunc(slices.Clone(gathered.Faults), r.IsSetup) // the text has the bare majority
+	diagram, ok := ladder.Of(gathered, results)
 	if !ok || len(judge.Violated(results)) == 0 {
 		return errors.New("a second run of the scenario has not shown the harm")
 	}

@@ -24,7 +24,7 @@ func (p *Page) Verdicts() []cell {
 }
 
 func verdictCell(a bounds.Answer) cell {
-	return cell{Text: a.Verdict.Cell(), Note: a.Reason, Class: styleOf[a.Verdict].class}
+	return cell{Text: a.Cell(), Note: a.Reason, Class: styleOf[a.Verdict].class}
 }
 
 // HasLimits reports whether any limit was searched.

@@ -89,7 +89,8 @@ type alternative struct {
 }
 
 var alternatives = []alternative{
-	{"sentinel", "Sentinel", "the lock reference on a Redis primary with two replicas", "reference", cluster.Sentinel},
+	{"sentinel", "Sentinel", "the lock reference on a Redis primary with two replicas; " +
+		"down-after-milliseconds is 1500 to 2000, not the default of 30000", "reference", cluster.Sentinel},
 	{"etcd", "etcd", "the mutex of etcd's client on three members", "etcd", ""},
 	{"postgres", "PostgreSQL", "a row with an expiry on one server", "postgres+renewal", ""},
 }
@@ -117,7 +118,7 @@ func (m *Memo) Compare(ctx context.Context, q Question) {
 	}
 	own, others := m.ownOptions(q), alternativeOptions(q)
 	m.hasRates = q.Yearly != nil
-	table := m.newTextTable(slices.Concat(own, others))
+	table := m.newTextTable(slices.Concat(own, others), q.Bounds)
 	add := func(o *Option) {
 		if ctx.Err() != nil {
 			return
@@ -165,7 +166,12 @@ func (m *Memo) ownOptions(q Question) []*Option {
 			needed = append(needed, c.What+": "+c.Needed)
 		}
 		name := "with " + text.Count(len(needed), "change")
-		add(changes, name, strings.Join(needed, "; "), remedy.Confirmed.Bounds, remedy.Confirmed)
+		changed := remedy.Confirmed.Bounds // they lack what the lock could not get, which still belongs to the row
+		changed.Failover = cmp.Or(changed.Failover, q.Bounds.Failover)
+		if m.Bounds.ClockRate == 0 {
+			changed.ClockRate = q.Bounds.ClockRate
+		}
+		add(changes, name, strings.Join(needed, "; "), changed, remedy.Confirmed)
 	}
 	if q.Bounds.Resource != scenarios.Issuing {
 		fenced := q.Bounds

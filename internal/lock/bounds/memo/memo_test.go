@@ -61,6 +61,13 @@ func TestTable(t *testing.T) {
 	}
 }
 
+// A quorum lock cannot get a failover, and the lock that stands in for PostgreSQL can.
+func TestARowWithoutItsFaultHasNoAnswer(t *testing.T) {
+	const file = "{ttl: 10s, nodes: 3, work: 1s, pause: 12s, failover: {lag: 5s}, at-once: 1, harm: lost-update}"
+	_, table := compare(t.Context(), t, own.Redlock(), file, Question{})
+	golden.Check(t, "untried.txt", table)
+}
+
 func TestAnOptionThatFinishesNoJobIsNotSafe(t *testing.T) {
 	m, table := compare(t.Context(), t, own.Basic(), "{ttl: 10s, work: 1m}", Question{})
 	fenced := m.Options[2]

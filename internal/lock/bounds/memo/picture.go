@@ -28,7 +28,10 @@ const (
 var jobKinds = [...]struct {
 	name string
 	ink  ladder.Ink
-}{{"done", ladder.Lease}, {"given up or refused", "--edge"}, {"lost an update", ladder.Alarm}}
+}{
+	{"done", ladder.Lease}, {"given up or refused", "--edge"}, {"lost an update", ladder.Alarm},
+	{"not tried", ladder.Hatch},
+}
 
 var inksOf = map[string]struct{ text, fill ladder.Ink }{
 	good: {ladder.Lease, "--ok-bg"}, bad: {ladder.Alarm, "--bad-bg"}, unknown: {ladder.Hatch, "--warn-bg"},
@@ -109,7 +112,7 @@ func (c canvas) drawOption(o *Option, y float64) {
 		return
 	}
 	x := c.jobsLeft()
-	for i, n := range [len(jobKinds)]int{s.Completed, s.Jobs - s.Completed - s.Lost, s.Lost} {
+	for i, n := range [len(jobKinds)]int{s.Completed, s.Jobs - s.Completed - s.Lost - s.Untried, s.Lost, s.Untried} {
 		if width := jobsWidth * float64(n) / float64(s.Jobs); n > 0 {
 			c.box(jobKinds[i].ink, x, y, width, barHeight)
 			x += width

@@ -80,7 +80,7 @@ func (o *Option) harmCell(a bounds.Answer) Cell {
 	case a.Verdict == bounds.Unsafe:
 		return Cell{a.Verdict.Cell(), bad}
 	case a.Verdict == bounds.Unknown:
-		return unknownCell
+		return Cell{a.Cell(), unknown}
 	case o.isStuck(): // it does no harm because it does no work
 		return Cell{"jobs fail", bad}
 	}
@@ -93,6 +93,8 @@ func (o *Option) jobsCell() Cell {
 		return unknownCell
 	case o.isStuck():
 		return Cell{"none", bad}
+	case s.Untried > 0:
+		return Cell{Text: fmt.Sprintf("%d of %d, %d not tried", s.Completed, s.Jobs, s.Untried)}
 	default:
 		return Cell{Text: fmt.Sprintf("%d of %d", s.Completed, s.Jobs)}
 	}
@@ -141,10 +143,16 @@ func (o *Option) standing() string {
 	return overlaps
 }
 
-// Summary returns a sentence for each group of options that stand alike, the best first.
+// Summary returns a sentence for each group of options that stand alike. The group of the team's lock as it is comes
+// first, so that the decision begins as the verdict does. The others follow from the best to the worst.
 func (m *Memo) Summary() []string {
+	if len(m.Options) == 0 {
+		return nil
+	}
 	var sentences []string
-	for _, standing := range []string{harmless, keepsUpdates, overlaps, losesUpdates, stuck, undecided} {
+	own, all := m.Options[0].standing(), []string{harmless, keepsUpdates, overlaps, losesUpdates, stuck, undecided}
+	others := slices.DeleteFunc(all, func(standing string) bool { return standing == own })
+	for _, standing := range slices.Insert(others, 0, own) {
 		var names []string
 		for _, o := range m.Options {
 			switch {
@@ -170,7 +178,8 @@ func (m *Memo) Notes() []string {
 	}
 	notes := []string{jobs + " Wait after a crash: the rival's, if the holder's process dies at its grant."}
 	if m.hasRates {
-		notes = append(notes, "Per year: single faults, as often and as large as your risk file has them.")
+		notes = append(notes, "Per year: single faults, as often and as large as your risk file has them. "+
+			"Every lost write counts, and one fault can lose several.")
 	}
 	notes = append(notes, m.assumptionNotes()...)
 	for _, o := range m.Options {
@@ -227,6 +236,7 @@ func (m *Memo) Deployment() string {
 	add(b.CutOff > 0, "cut-offs of %s", text.Duration(b.CutOff))
 	add(b.Crash.Nodes > 0, "crashes of %s (aof: %s; down for at least %s)",
 		text.Nodes(b.Crash.Nodes), b.Crash.AOF, text.Duration(b.Crash.DownAtLeast))
-	add(b.Failover.Lag > 0, "failovers with a lag of %s", text.Duration(b.Failover.Lag))
+	add(b.Failover.Lag > 0, "failovers with a lag of %s (no primary for at least %s)",
+		text.Duration(b.Failover.Lag), text.Duration(b.Failover.DownAtLeast))
 	return fmt.Sprintf("%s, and up to %s in one hold", strings.Join(parts, ", "), text.Count(b.MostFaults(), "fault"))
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/holdfast-io/holdfast/internal/lock/bounds"
 	"github.com/holdfast-io/holdfast/reports"
 )
 
@@ -18,11 +19,14 @@ const (
 // textTable prints the table row by row, so the widths of its columns cannot depend on the cells.
 type textTable struct {
 	*Memo
-	nameWidth int
+	nameWidth, jobsWidth int
 }
 
-func (m *Memo) newTextTable(options []*Option) textTable {
+func (m *Memo) newTextTable(options []*Option, asked bounds.Bounds) textTable {
 	t := textTable{Memo: m}
+	if asked.Failover.Lag > 0 { // not every lock can get one
+		t.jobsWidth = len("15 of 18, 3 not tried")
+	}
 	for _, o := range options {
 		t.nameWidth = max(t.nameWidth, utf8.RuneCountInString(o.Name)+len("  "))
 	}
@@ -32,7 +36,11 @@ func (m *Memo) newTextTable(options []*Option) textTable {
 func (t textTable) line(name string, cells []string) string {
 	line := fmt.Sprintf("%-*s", t.nameWidth+gap, name)
 	for i, column := range t.Columns()[:len(cells)] {
-		line += fmt.Sprintf("%-*s ", max(len(column), cellWidth)+gap-1, cells[i])
+		width := max(len(column), cellWidth)
+		if isJobs := i == len(t.Bounds.Harms); isJobs {
+			width = max(width, t.jobsWidth)
+		}
+		line += fmt.Sprintf("%-*s ", width+gap-1, cells[i])
 	}
 	return strings.TrimRight(line, " ") + "\n"
 }
