@@ -68,16 +68,19 @@ function draw() {
   };
   const left = 42, top = 48, bottom = height - 44, lowest = -3;
   const highest = Math.ceil(Math.log10(Math.max(1, ...curve.Points.flatMap((p) => [p.TwoHolders[2], p.LostWrite[2]]))));
-  const x = (ttl) => left + (width - left) * (Math.log2(ttl / curve.asked) + 3.5) / 7;
+  const doublings = Math.max(3, ...curve.Points.map((p) => Math.round(Math.log2(p.TTL / curve.asked))));
+  const column = (width - left) / (doublings + 4), labelEvery = Math.ceil(40 / column);
+  const x = (ttl) => left + column * (Math.log2(ttl / curve.asked) + 3.5);
   const y = (n) => bottom - (bottom - top) * (Math.max(Math.log10(n), lowest) - lowest) / (highest - lowest);
   add("text", { x: 0, y: top - 14 }, "times a year");
   for (let e = lowest; e <= highest; e++) {
     add("path", { class: "grid", d: `M${left} ${y(10 ** e)}H${width}` });
     add("text", { x: left - 6, y: y(10 ** e) + 4, "text-anchor": "end" }, (10 ** e).toLocaleString("en", { notation: "compact" }));
   }
-  for (let ttl = curve.asked / 8; ttl <= curve.asked * 8; ttl *= 2) {
+  for (let n = -3; n <= doublings; n++) {
+    const ttl = curve.asked * 2 ** n;
     const marks = [ttl === curve.asked && "yours", ttl === curve.Enough && "enough"].filter(Boolean).join(", ");
-    add("text", { x: x(ttl), y: bottom + 19, "text-anchor": "middle" }, time(ttl).replace(" ", ""));
+    if (n % labelEvery === 0) add("text", { x: x(ttl), y: bottom + 19, "text-anchor": "middle" }, time(ttl).replace(" ", ""));
     if (!marks) continue;
     add("path", { class: "grid", d: `M${x(ttl)} ${top}V${bottom}` });
     add("text", { x: x(ttl), y: top - 3, "text-anchor": "middle" }, marks);

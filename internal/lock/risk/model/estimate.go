@@ -1,7 +1,7 @@
 package model
 
 import (
-	"math"
+	"cmp"
 	"math/rand/v2"
 	"slices"
 )
@@ -126,13 +126,16 @@ func (p *part) worst(h Harm) *trial {
 	var worst *trial
 	most := 0.0
 	for _, t := range p.trials { // including those not run yet, since the first few may all be light
-		x := &trial{part: p, weight: t.weight}
+		x := &trial{part: p, weight: t.weight, onset: t.onset, lossScale: max(t.lossScale, 1)}
 		x.hi[h] = t.hi[h]
 		if x.hi[h] == never {
 			x.hi[h] = max(p.question.TTL/2, t.asks-t.at)
 		}
 		x.lo[h] = x.hi[h] - 1
 		weighs := x.weight
+		if h == LostWrite {
+			weighs *= x.lossScale
+		}
 		if p.log() != nil {
 			weighs *= float64(p.log().AtLeast(x.hi[h]) + 1)
 		}
@@ -145,7 +148,7 @@ func (p *part) worst(h Harm) *trial {
 
 // resampleTrials returns one bootstrap sample of the mean harm. It adds one unseen trial, which is
 // worst, or harmless if worst is nil.
-func resampleTrials(finished []*trial, worst *trial, harmful func(i int, surely bool) float64, surely bool, rng *rand.Rand) float64 {
+func resampleTrials(finished []*trial, worst *trial, harmful harmCount, surely bool, rng *rand.Rand) float64 {
 	sum, all := 0.0, 0.0
 	for i, t := range finished {
 		x := rng.ExpFloat64()
@@ -159,68 +162,65 @@ func resampleTrials(finished []*trial, worst *trial, harmful func(i int, surely 
 	return sum / (all + x)
 }
 
-// counter returns a function that counts, for each trial and then for worst, the logged pauses that
-// would have done harm in it: certainly if surely is set, or else at most. Without a log the count is
-// 0 or 1. A non-nil rng resamples the log, and more adds a pause longer than any in it.
-func (p *part) counter(finished []*trial, worst *trial, h Harm) func(rng *rand.Rand, more bool) func(i int, surely bool) float64 {
-	all := append(slices.Clone(finished), worst)
-	if p.log() == nil {
-		return func(*rand.Rand, bool) func(int, bool) float64 {
+// harmCount returns the harm of one trial: certain harm if surely is set, or else the most that is possible.
+type harmCount func(i int, surely bool) float64
+
+// resampledAlone is the number of the longest log entries that each get a weight of their own. They lose most writes.
+const resampledAlone = 30
+
+// counter returns a function that counts, for each trial and then for worst, the harm that the logged pauses would
+// have done in it, or one fault without a log. A non-nil rng resamples the log, and more adds a pause longer than any
+// in it.
+func (p *part) counter(finished []*trial, worst *trial, h Harm) func(rng *rand.Rand, more bool) harmCount {
+	all, log := append(slices.Clone(finished), worst), p.log()
+	isHarmless := func(t *trial, surely bool) bool { return t.hi[h] == never && (surely || !t.failed()) }
+	if log == nil {
+		return func(*rand.Rand, bool) harmCount {
 			return func(i int, surely bool) float64 {
-				if all[i].hi[h] != never || all[i].failed() && !surely {
-					return 1
+				switch {
+				case isHarmless(all[i], surely):
+					return 0
+				case h == LostWrite:
+					return cmp.Or(all[i].lossScale, 1)
 				}
-				return 0
+				return 1
 			}
 		}
 	}
-	log := p.log()
-	// Count the log entries that harm each trial, and collect the distinct counts.
-	type hit struct{ surely, atMost int }
-	hits := make([]hit, len(all))
-	var numbers []int
+	// Each trial is harmed by the entries up to one rank for certain, and perhaps up to another.
+	sure, possible := make([]int, len(all)), make([]int, len(all))
 	for i, t := range all {
-		if t.hi[h] != never || t.failed() {
-			hits[i] = hit{log.AtLeast(t.hi[h]), log.AtLeast(max(t.lo[h], p.least) + 1)}
+		if !isHarmless(t, false) {
+			sure[i], possible[i] = log.AtLeast(t.hi[h]), log.AtLeast(max(t.lo[h], p.least)+1)
 		}
-		numbers = append(numbers, hits[i].surely, hits[i].atMost)
 	}
-	slices.Sort(numbers)
-	numbers = slices.Compact(numbers)
-	return func(rng *rand.Rand, more bool) func(int, bool) float64 {
-		weights, before, sum := map[int]float64{}, 0, 0.0
+	ends := slices.Concat(sure, possible)
+	for n := 0; h == LostWrite && n < min(slices.Max(possible), resampledAlone); n++ {
+		ends = append(ends, n)
+	}
+	ranked := rank(log, ends)
+	for i := range all {
+		sure[i], possible[i] = ranked.groupOf(sure[i]), ranked.groupOf(possible[i])
+	}
+	return func(rng *rand.Rand, more bool) harmCount {
+		var unseen entries
 		if more {
-			sum = rng.ExpFloat64()
+			unseen = unseen.plus(entriesOf(p.cap), rng.ExpFloat64())
 		}
-		for _, n := range numbers {
-			if rng == nil {
-				sum = float64(n)
-			} else {
-				sum += gamma(n-before, rng)
-			}
-			weights[n], before = sum, n
-		}
+		totals := ranked.totals(unseen, rng)
 		return func(i int, surely bool) float64 {
+			t, certain := all[i], totals[sure[i]]
+			doubtful := totals[possible[i]].count - certain.count
 			switch {
-			case all[i].hi[h] == never && (surely || !all[i].failed()):
+			case isHarmless(t, surely):
 				return 0
 			case surely:
-				return weights[hits[i].surely]
+				doubtful = 0
 			}
-			return weights[hits[i].atMost]
+			if h == TwoHolders {
+				return certain.count + doubtful
+			}
+			return t.losses(certain.plus(entriesOf(min(t.hi[h], log.Longest())), doubtful))
 		}
 	}
-}
-
-// gamma returns the sum of n exponential variates.
-func gamma(n int, rng *rand.Rand) float64 {
-	const many = 100
-	if n > many {
-		return max(0, float64(n)+math.Sqrt(float64(n))*rng.NormFloat64())
-	}
-	sum := 0.0
-	for range n {
-		sum += rng.ExpFloat64()
-	}
-	return sum
 }

@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/risk/pauses"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // With equal weights, the interval is Clopper-Pearson for the runs and Garwood for the log.
@@ -50,23 +52,40 @@ func TestIntervalsOfPlainCounts(t *testing.T) {
 
 func TestFromWhichTTLOnMoreBringsNothing(t *testing.T) {
 	for _, c := range []struct {
-		yearly []float64 // of TTLs of 1s, 2s, ...
+		yearly []float64 // of TTLs of 1s, 2s, ...; 4s is ample
 		want   time.Duration
 	}{
 		{[]float64{9, 1, 0.95, 0.93}, 2 * time.Second},
-		{[]float64{9, 1, 0.5, 0.3}, 0},
-		{[]float64{9, 1, 0.5, 0.001}, 4 * time.Second},
+		{[]float64{9, 1, 0.5, 0.3}, 4 * time.Second},
+		{[]float64{9, 1, 0.001}, 3 * time.Second},
 		{[]float64{0, 0, 0}, time.Second},
 		{[]float64{9, 0.005, 0}, 2 * time.Second},
 		{[]float64{1, 5, 0.5, 0.5}, 3 * time.Second},
-		{[]float64{3, 3}, time.Second},
+		{[]float64{9, 3, 3}, 0},
 	} {
 		var all []*Answer
 		for i, x := range c.yearly {
 			all = append(all, &Answer{TTL: time.Duration(i+1) * time.Second, TwoHolders: Estimate{Yearly: x}})
 		}
-		if got := enough(all); got != c.want {
+		if got := enough(all, 4*time.Second); got != c.want {
 			t.Errorf("%v: %v, want %v", c.yearly, got, c.want)
+		}
+	}
+}
+
+func TestTheTTLsReachBeyondTheLongestPause(t *testing.T) {
+	q := Question{TTL: 5 * time.Second, Use: Use{Hold: 2 * time.Second}}
+	q.Pauses.Lengths = []time.Duration{2 * time.Minute}
+	if all := q.otherTTLs(impl.Spec{}); slices.Max(all) != 320*time.Second || slices.Contains(all, q.TTL) {
+		t.Errorf("the TTLs are %v", all)
+	}
+}
+
+func TestIgnoredTokensAreInTheHeadline(t *testing.T) {
+	fenced := []*part{{lock: impl.Spec{Abilities: []string{impl.AbilityFence}}}}
+	for resource, want := range map[string]int{scenarios.Plain: 3, scenarios.Guarded: 2} {
+		if lines := (Report{Answer: &Answer{Resource: resource, parts: fenced}}).Headline(); len(lines) != want {
+			t.Errorf("%s: %q", resource, lines)
 		}
 	}
 }

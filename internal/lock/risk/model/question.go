@@ -18,7 +18,7 @@
 //     release. Another client requests the lock at a random time that follows from the rate of grants and the number of
 //     clients. The checks exclusion and updates decide whether the run did harm.
 //  2. For pauses, the hold is repeated to find the shortest harmful length. The logged pauses that reach it are
-//     counted.
+//     counted. If the fault loses a write, a further run with more clients counts how many; see losses.go.
 //  3. How often a fault hits a holder follows from its rate and from the fraction of time for which the lock is held.
 //     Faults that cannot do harm are not simulated, and oversampled cases are weighted down.
 //  4. With a table of holds, a fault hits each hold in proportion to its length. The same search finds the shortest

@@ -7,10 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/risk/pauses"
-	"github.com/holdfast-io/holdfast/internal/world/leases"
 	"github.com/holdfast-io/holdfast/reports"
 	"github.com/holdfast-io/holdfast/scenarios"
 )
@@ -28,8 +26,8 @@ type Report struct {
 	Changes []Change       `json:"changes"`
 	// TTLs are the answers for the same lock with various TTLs, shortest first.
 	TTLs []*Answer `json:"ttls"`
-	// Enough is the TTL beyond which the logs and runs show no benefit. It is 0 if even the longest
-	// simulated TTL still helped, or if the logs are too short to decide.
+	// Enough is the TTL beyond which the logs and runs show no benefit. It is 0 if a longer TTL than can be
+	// simulated might still help, or if the logs are too short to decide.
 	Enough time.Duration `json:"enough_ttl_ns,omitempty"`
 	// Simultaneous is about the question itself, not its alternatives. It is nil while the estimate is under way.
 	Simultaneous *Simultaneous `json:"simultaneous,omitempty"`
@@ -84,8 +82,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 		others = append(others, c.question)
 	}
 	lock, _ := s.Lock(q.Lock) // it has already been run
-	ttls := ttlsAround(q.TTL, lock)
-	for _, ttl := range ttls {
+	for _, ttl := range q.otherTTLs(lock) {
 		x := q
 		x.TTL = ttl
 		others = append(others, x)
@@ -109,7 +106,8 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	r.Interrupted = ctx.Err() != nil
 	if !r.Interrupted && !r.TwoHolders.vague() && !r.anyTTLFailed() {
 		// A TTL shorter than the work may show no harm only because no work finishes.
-		r.Enough = enough(slices.DeleteFunc(slices.Clone(r.TTLs), func(a *Answer) bool { return a.TTL <= q.Use.Hold }))
+		isTooShort := func(a *Answer) bool { return a.TTL <= q.Use.Hold }
+		r.Enough = enough(slices.DeleteFunc(slices.Clone(r.TTLs), isTooShort), q.ampleTTL())
 	}
 	return r, nil
 }
@@ -171,46 +169,6 @@ func (s *Study) changes(q Question) []change {
 		}
 	}
 	return out
-}
-
-// ttlsAround returns the other TTLs to evaluate.
-func ttlsAround(ttl time.Duration, lock impl.Spec) []time.Duration {
-	var out []time.Duration
-	granted := leases.Granted(cluster.Topology(lock.Store))
-	for _, x := range []float64{0.125, 0.25, 0.5, 2, 4, 8} {
-		t := time.Duration(x * float64(ttl)).Truncate(granted.Unit)
-		if t >= LeastTTL && t <= MostTTL && granted.Has(t) && !slices.Contains(out, t) {
-			out = append(out, t)
-		}
-	}
-	return out
-}
-
-// An improvement is negligible below a tenth of the harm, or below one case in a hundred years.
-const (
-	littleShare  = 0.1
-	littleYearly = 0.01
-)
-
-// enough returns the first TTL that no longer one improves on, or 0. The longest qualifies only if
-// its remaining risk is negligible.
-func enough(all []*Answer) time.Duration {
-	for i, a := range all {
-		last := i == len(all)-1
-		if last && max(a.TwoHolders.Yearly, a.LostWrite.Yearly) > littleYearly {
-			return 0
-		}
-		if !slices.ContainsFunc(all[i+1:], func(b *Answer) bool {
-			return better(b.TwoHolders, a.TwoHolders) || better(b.LostWrite, a.LostWrite)
-		}) {
-			return a.TTL
-		}
-	}
-	return 0
-}
-
-func better(a, than Estimate) bool {
-	return than.Yearly-a.Yearly > max(littleShare*than.Yearly, littleYearly)
 }
 
 // Curve returns the failure rates by TTL, for plotting.

@@ -124,10 +124,11 @@ var anything = func() scenarios.Expect {
 	return scenarios.Expect{scenarios.Default: all}
 }()
 
+func fixed(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
+
 // scenario returns the trial's next run: one hold by c1, and another client's first attempt.
 func (t *trial) scenario() *scenarios.Scenario {
 	q, p := t.part.question, t.part
-	fixed := func(d time.Duration) nemesis.Span { return nemesis.Span{Fixed: d.Truncate(time.Microsecond)} }
 	hold, usual := t.hold, q.usual()
 	if p.cause == working && q.varied() {
 		hold = t.next
@@ -173,17 +174,22 @@ func (t *trial) scenario() *scenarios.Scenario {
 	}
 	// The other clients return at the lock's usual rate. More than fifty attempts per TTL would not
 	// change who holds the lock when a lease ends.
-	gap := time.Duration(float64(q.Use.Every) * float64(q.Use.Clients) / float64(q.Use.Clients-1))
 	length := end + usual + q.TTL/2
 	s.Length = fixed(length)
 	s.Workload = scenarios.Workload{
 		Kind: scenarios.Update, Resource: q.Resource, ClientTimeout: fixed(q.clientTimeout),
-		Hold: fixed(usual), Think: fixed(min(max(gap-usual, q.TTL/50), length)),
+		Hold: fixed(usual), Think: fixed(min(max(q.Use.gap()-usual, q.TTL/50), length)),
 		Retry: nemesis.TTLs(0.025), Stagger: fixed(t.asks),
 		AcquireTimeout: nemesis.TTLs(4), CallTimeout: nemesis.TTLs(1), WriteTimeout: nemesis.TTLs(4),
 	}
 	if hold != usual { // the window closes before the victim's second hold
 		s.Workload.Windows = []scenarios.Window{{To: fixed(hold + q.TTL/100), Client: victim, Hold: fixed(hold)}}
+	}
+	switch {
+	case t.lossRun != nil:
+		t.addOthers(s)
+	case q.long(usual): // the victim's return would reveal the overrun of the rival's hold, which is another trial
+		s.Workload.Clients = map[string]scenarios.ClientWorkload{victim: {Rounds: 1}}
 	}
 	return s
 }

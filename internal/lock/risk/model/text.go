@@ -10,8 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/risk/pauses"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // known describes the source of a cause's rate.
@@ -139,12 +141,22 @@ func (a *Answer) headline(found *Simultaneous) []string {
 func (r Report) Headline() []string {
 	lines := r.Answer.headline(r.Simultaneous)
 	lines = append(lines, r.Simultaneous.headline(lines)...)
+	if r.ignoresTokens() {
+		lines = append(lines, "Assumed: the resource ignores the lock's fencing tokens; if it checks them, "+
+			"write resource: guarded in the risk file.")
+	}
 	for _, in := range r.Inputs {
 		if in.Warning != "" {
 			lines = append(lines, reports.Printable(fmt.Sprintf("Check %s: %s.", cmp.Or(in.File, "the input"), in.Warning)))
 		}
 	}
 	return lines
+}
+
+// ignoresTokens reports whether the lock has fencing tokens that the resource does not check.
+func (a *Answer) ignoresTokens() bool {
+	hasTokens := len(a.parts) > 0 && slices.Contains(a.parts[0].lock.Abilities, impl.AbilityFence)
+	return hasTokens && a.Resource == scenarios.Plain
 }
 
 // upperBound describes one harm when failed runs make the point estimate unreliable.
@@ -215,17 +227,22 @@ func (r *Report) Remarks() []string {
 		out = append(out, "The estimate was interrupted; these are partial results.")
 	case r.anyTTLFailed():
 		out = append(out, "No TTL is recommended, because some runs failed.")
+	case len(r.TTLs) == 1: // the lock has a fixed TTL
 	case r.TwoHolders.vague():
 		out = append(out, "These logs are too short to choose a TTL.")
 	case r.Enough > 0 && len(r.Simultaneous.combinations()) > 0:
 		out = append(out, fmt.Sprintf("The estimates alone show no benefit from a TTL above %s.", length(r.Enough)))
 	case r.Enough > 0:
 		out = append(out, fmt.Sprintf("These logs show no benefit from a TTL above %s, and a longer TTL means a longer wait after a holder crashes.", length(r.Enough)))
-	case slices.ContainsFunc(r.TTLs, func(a *Answer) bool { return a.TTL > q.Use.Hold }):
-		out = append(out, "Even the longest TTL shown still reduced the risk.")
+	default:
+		out = append(out, "No TTL is recommended, because a longer one than could be tried might still reduce the risk.")
 	}
 	if len(r.TTLs) > 0 && r.TTLs[0].TTL <= q.Use.Hold {
 		out = append(out, fmt.Sprintf("With a TTL of %s or less, work finishes in time only if the lock renews its lease. Abandoned work is not counted.", length(q.Use.Hold)))
+	}
+	if r.Resource == scenarios.Plain {
+		out = append(out, "The resource accepts every write, unless an alternative says otherwise. One late write "+
+			"can lose all that were made since its read, and each of them counts.")
 	}
 	out = append(out, r.Simultaneous.remarks()...)
 	for _, p := range r.parts {

@@ -61,6 +61,11 @@ type trial struct {
 	// informative is set once a run has shown the fault's effect.
 	informative bool
 	next        time.Duration
+	// onset is about the shortest length that loses a write. lossRun is set for the run that counts them, and
+	// lossScale is its result; see [trial.losses].
+	onset     time.Duration
+	lossRun   *lossRun
+	lossScale float64
 	// failure is why a run ended without a verdict, which ends the trial.
 	failure string
 }
@@ -134,6 +139,7 @@ func (p *part) draw(seed uint64, n int) {
 			t.at = 0
 		}
 		if p.log() != nil {
+			t.onset = max(t.asks-t.at, q.TTL/2)
 			// By then the lease has expired, and the other client has acquired and written.
 			t.next = min(p.cap, max(t.asks-t.at, q.TTL)+q.TTL+hold).Truncate(time.Microsecond)
 			if p.cause == working { // some locks renew a lease a few times only
@@ -150,12 +156,13 @@ func (p *part) draw(seed uint64, n int) {
 const renewedFor = 20
 
 // askers returns the probabilities that another client asks by the end of a hold and its lease (near),
-// and by the end of the longest pause (far). If late is true, the cases in between get half the trials.
+// and by the end of the longest pause (far). Without a log, near is the end of the hold alone, or a long TTL would leave
+// no trial for the few clients that ask within it. If late is true, the cases in between get half the trials.
 func (p *part) askers(hold time.Duration) (near, far float64, late bool) {
 	u, end := p.question.Use, p.busy(hold)+p.question.TTL
-	near, far = u.askedBy(end), u.askedBy(end)
+	near, far = u.askedBy(p.busy(hold)), u.askedBy(end)
 	if p.log() != nil {
-		far = u.askedBy(end + p.cap)
+		near, far = far, u.askedBy(end+p.cap)
 	}
 	if far-near > 0.05*far {
 		return near, far, true
@@ -190,6 +197,9 @@ func (t *trial) recordRun(r judge.Run) {
 	t.runs++
 	t.informative = !t.needsControlRun || harm[TwoHolders] || harm[LostWrite]
 	switch {
+	case t.lossRun != nil:
+		t.recordLosses(lostIn(r))
+		return
 	case t.needsControlRun:
 		// Harm in the control run is not caused by the fault.
 		t.needsControlRun = false
@@ -204,6 +214,7 @@ func (t *trial) recordRun(r judge.Run) {
 			}
 		}
 		t.next = -1
+		t.planLossRun()
 		return
 	}
 	for h := range harms {
@@ -213,7 +224,9 @@ func (t *trial) recordRun(r judge.Run) {
 			t.lo[h] = max(t.lo[h], t.next)
 		}
 	}
-	t.next = t.search()
+	if t.next = t.search(); t.done() {
+		t.planLossRun()
+	}
 }
 
 // searchTolerance is the ratio below which two lengths count as equal.
@@ -237,6 +250,12 @@ func (t *trial) search() time.Duration {
 		return time.Duration(math.Sqrt(float64(lo) * float64(hi))).Truncate(time.Microsecond)
 	}
 	return -1
+}
+
+// lostIn returns the number of writes that a run has lost.
+func lostIn(r judge.Run) float64 {
+	i := slices.IndexFunc(r.Checks, func(c checker.Result) bool { return c.Name == checks.Updates })
+	return r.Checks[i].Figures[checker.FigureLost] // harmIn has found the check
 }
 
 // harmIn returns the results of a run's two checks, or why the run is inconclusive. A run without
