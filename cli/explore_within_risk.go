@@ -33,7 +33,7 @@ func loadRates(d *dependencies, x exploration, b bounds.Bounds) (*optionRates, e
 	case setting.Use.Every == 0 && setting.Work == "":
 		return nil, usage(try, "%s does not say how often the lock is taken: add every or work", file)
 	}
-	lock, _ := d.Find(x.Lock) // it has been validated
+	lock, _ := d.Find(x.Lock)          // it has been validated
 	if b.DeploymentOf(lock).TTL == 0 { // the verdict is unknown then, and there are no options
 		return nil, nil
 	}

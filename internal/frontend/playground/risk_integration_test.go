@@ -10,12 +10,12 @@ import (
 	"testing"
 )
 
-// With this TTL no sampled hold is harmed, and only the search finds the harm of a restart.
+// With this TTL no sampled hold is harmed, and only the search finds that a restart harms a bare majority.
 func TestRiskHasAFigureWithoutSampledHarm(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var e estimate
-	request := strings.Replace(usual, `"ttl":10`, `"ttl":60`, 1)
+	request := strings.NewReplacer(`"ttl":10`, `"ttl":60`, "basic", "redlock").Replace(usual)
 	Risk(ctx, []byte(request), func(line []byte) {
 		if err := json.Unmarshal(line, &e); err != nil || e.Settled {
 			stop()

@@ -3,6 +3,7 @@ package bounds
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/text"
@@ -29,6 +30,9 @@ type Service struct {
 // or else most of the work.
 var faultPhases = []int{2, 5, 8}
 
+// The rival of a job asks pollsPerTTL times in each TTL, but about mostPolls times at most.
+const pollsPerTTL, mostPolls = 128, 2000
+
 // ordinary returns the script of a job with the given faults on an ordinary day, with its rival. It reports false if
 // the job is over before they strike.
 func (s *Search) ordinary(ctx context.Context, b Bounds, faults ...placement) (script, bool, error) {
@@ -41,7 +45,8 @@ func (s *Search) ordinary(ctx context.Context, b Bounds, faults ...placement) (s
 	if !ok {
 		return sc, false, err
 	}
-	sc.calm, sc.retry = calm, (sc.bounds.TTL / phases).Truncate(time.Millisecond)
+	// A rival that polls rarely would miss a lease that ends shortly before the write.
+	sc.calm, sc.retry = calm, max(sc.bounds.TTL/pollsPerTTL, sc.work/mostPolls, sameMoment).Truncate(time.Millisecond)
 	return sc.withWaitingRival(), true, nil
 }
 
@@ -135,21 +140,25 @@ func (s *Search) runJob(ctx context.Context, v *Service, b Bounds, faults ...pla
 }
 
 // waitAfterCrash measures the wait in two runs, so that it does not include the interval at which the rival polls. The
-// first finds the moment roughly. The second rival arrives shortly before it, and polls quickly.
+// first finds the moment roughly. The second rival polls quickly. It arrives when the lock becomes free, or shortly
+// before that moment if no trace shows it.
 func (s *Search) waitAfterCrash(ctx context.Context, b Bounds) (wait, limit time.Duration, err error) {
 	sc, _, err := s.ordinary(ctx, b)
 	if err != nil {
 		return 0, 0, err
 	}
 	limit = 2 * sc.bounds.TTL
-	sc.killsHolder, sc.retry = true, max(sc.retry/8, quickRetry)
+	sc.killsHolder, sc.retry = true, max(sc.bounds.TTL/pollsPerTTL, quickRetry).Truncate(time.Millisecond)
 	sc.length = (sc.calm.granted + limit).Truncate(time.Second) + time.Second
 	rough := s.observe(ctx, sc)
 	if rough.err != nil || rough.rivalGranted <= rough.granted {
 		return 0, limit, rough.err
 	}
-	lead := 2*sc.retry + time.Second // a lock may repeat its request within one call
-	sc.rival, sc.retry = max(sc.rival, justAfter(rough.rivalGranted-lead)), max(sc.retry/32, sameMoment)
+	arrival := rough.rivalGranted - 2*sc.retry - time.Second // a lock may repeat its request within one call
+	if i := slices.IndexFunc(rough.openings, func(o opening) bool { return o.isFree }); i >= 0 {
+		arrival = rough.openings[i].at
+	}
+	sc.rival, sc.retry = max(sc.rival, justAfter(arrival)), max(sc.retry/32, sameMoment)
 	exact := s.observe(ctx, sc)
 	if exact.err != nil {
 		return 0, limit, exact.err

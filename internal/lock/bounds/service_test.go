@@ -11,6 +11,7 @@ func TestService(t *testing.T) {
 		want               Service
 	}{
 		{"a fault strikes short work", "basic", "work: 100ms, pause: 12s", Service{Jobs: 3, Lost: 3}},
+		{"a rival uses half a second", "basic", "work: 5s, pause: 8s", Service{Jobs: 3, Completed: 1, Lost: 2}},
 		{"a minority crashes", "redlock", "nodes: 3, work: 5s, crash: {aof: none}", Service{Jobs: 3, Completed: 3}},
 		{"a majority crashes", "redlock", "nodes: 3, work: 5s, crash: {nodes: 2, aof: none}", Service{Jobs: 3, Lost: 3}},
 		{"a majority steps", "redlock", "nodes: 3, work: 5s, clock-step: {nodes: 2, by: 1m}", Service{Jobs: 3, Lost: 3}},
@@ -26,8 +27,10 @@ func TestService(t *testing.T) {
 }
 
 func TestTheWaitAfterACrashOmitsTheRivalsPolling(t *testing.T) {
-	got, err := New(lockNamed(t, "basic")).Service(t.Context(), parse(t, "ttl: 1m, work: 1s"))
-	if err != nil || (got.Wait-time.Minute).Abs() > 20*time.Millisecond {
-		t.Errorf("a key that lasts for a minute gives a wait of %v, %v", got.Wait, err)
+	for _, lock := range []string{"redlock", "expiry-in-value"} {
+		got, err := New(lockNamed(t, lock)).Service(t.Context(), parse(t, "ttl: 1m, work: 1s"))
+		if err != nil || (got.Wait-time.Minute).Abs() > 20*time.Millisecond {
+			t.Errorf("%s: a lease of a minute gives a wait of %v, %v", lock, got.Wait, err)
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"slices"
+	"time"
 )
 
 // Estimate is how often something happens in a year, with a 95 % interval.
@@ -162,6 +163,12 @@ func resampleTrials(finished []*trial, worst *trial, harmful harmCount, surely b
 	return sum / (all + x)
 }
 
+// unseenLength returns the length of the entry that the upper bound adds to the log. It does not grow with the TTL of an
+// alternative, which would then seem to lose more writes.
+func (p *part) unseenLength() time.Duration {
+	return min(max(3*cmp.Or(p.question.askedTTL, p.question.TTL), 2*p.log().Longest()), maxPause)
+}
+
 // harmCount returns the harm of one trial: certain harm if surely is set, or else the most that is possible.
 type harmCount func(i int, surely bool) float64
 
@@ -205,7 +212,7 @@ func (p *part) counter(finished []*trial, worst *trial, h Harm) func(rng *rand.R
 	return func(rng *rand.Rand, more bool) harmCount {
 		var unseen entries
 		if more {
-			unseen = unseen.plus(entriesOf(p.cap), rng.ExpFloat64())
+			unseen = unseen.plus(entriesOf(p.unseenLength()), rng.ExpFloat64())
 		}
 		totals := ranked.totals(unseen, rng)
 		return func(i int, surely bool) float64 {

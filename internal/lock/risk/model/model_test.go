@@ -115,7 +115,7 @@ func TestAShortLogIsNoGoodNews(t *testing.T) {
 		{0, 0, 0.5}:         "x: no run showed it; more than 0.5 times a year can be ruled out.",
 		{0, 0, 90000}:       "x: these logs are too short to tell. 0 to 90,000 times a year are possible.",
 	} {
-		if got := e.sentence("x"); got != want {
+		if got := e.sentence("x", e.vague()); got != want {
 			t.Errorf("%+v: %s\nwant %s", e, got, want)
 		}
 	}

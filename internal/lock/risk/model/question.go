@@ -25,7 +25,8 @@
 //     hold that does harm by itself. No estimate exceeds the number of grants.
 //
 // The upper bound allows for one more hold like the worst one simulated, and one more pause of three TTLs or twice the
-// longest logged pause. If runs have failed, the headline gives only the bounds, and no TTL is recommended.
+// longest logged pause. That pause is the same for the alternatives. If runs have failed, the headline gives only the
+// bounds, and no TTL is recommended.
 //
 // If one cause produces both faults of a pair, its rate is the smaller of their two rates. If they are independent, it
 // is the product of their rates, divided by the number of holds. Both figures count the holds that the faults strike,
@@ -89,6 +90,7 @@ type Question struct {
 	work          pauses.Log    // see With
 	holds         int           // simulated per cause
 	clientTimeout time.Duration // see Within
+	askedTTL      time.Duration // of the question to which this one is an alternative, or 0
 }
 
 // Limits on the input. A run must fit into a day, and other values beyond them suggest a wrong unit.

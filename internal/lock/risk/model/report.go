@@ -84,7 +84,7 @@ func (s *Study) Report(ctx context.Context, q Question) (*Report, error) {
 	lock, _ := s.Lock(q.Lock) // it has already been run
 	for _, ttl := range q.otherTTLs(lock) {
 		x := q
-		x.TTL = ttl
+		x.TTL, x.askedTTL = ttl, q.TTL
 		others = append(others, x)
 	}
 	for i := range others {

@@ -98,9 +98,9 @@ func (e Estimate) vague() bool {
 
 // sentence describes one harm. It omits a point estimate that is far below the upper bound, which
 // would be falsely reassuring.
-func (e Estimate) sentence(what string) string {
+func (e Estimate) sentence(what string, isVague bool) string {
 	switch {
-	case e.vague():
+	case isVague:
 		return fmt.Sprintf("%s: these logs are too short to tell. %s to %s times a year are possible.", what, formatRate(e.Low), formatRate(e.High))
 	case e.Yearly == 0:
 		return fmt.Sprintf("%s: no run showed it; more than %s times a year can be ruled out.", what, formatRate(e.High))
@@ -118,13 +118,15 @@ func (a *Answer) Headline() []string { return a.headline(nil) }
 // headline is [Answer.Headline] with the harm that a search has found, which may be nil.
 func (a *Answer) headline(found *Simultaneous) []string {
 	sentence := func(h Harm, e Estimate, what string) string {
+		// The interval of the lost writes is also wide if one pause can lose many, however long the logs are.
+		isVague := e.vague() && a.TwoHolders.vague()
 		switch {
 		case a.Failed > 0:
 			return e.upperBound(what)
-		case e.Yearly == 0 && !e.vague():
-			return cmp.Or(found.harmSentence(h, e, what), e.sentence(what))
+		case e.Yearly == 0 && !isVague:
+			return cmp.Or(found.harmSentence(h, e, what), e.sentence(what, isVague))
 		}
-		return e.sentence(what)
+		return e.sentence(what, isVague)
 	}
 	lines := []string{
 		sentence(TwoHolders, a.TwoHolders, "Two clients hold "+reports.Printable(a.Lock)+" at once"),
