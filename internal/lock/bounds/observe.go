@@ -24,6 +24,10 @@ type observation struct {
 	err   error
 }
 
+// maxRemembered limits the memory of a search. With five kinds of fault at once, one verdict can take 13,000 runs, and
+// each limit needs another.
+const maxRemembered = 50_000
+
 // observe runs a script, unless the same scenario has been run before.
 func (s *Search) observe(ctx context.Context, sc script) observation {
 	scenario := sc.scenario(s.lock.Job.Lock)
@@ -38,6 +42,9 @@ func (s *Search) observe(ctx context.Context, sc script) observation {
 			return observation{err: err}
 		}
 		o = s.execute(ctx, sc, scenario)
+		if len(s.observed) == maxRemembered {
+			clear(s.observed)
+		}
 		if ctx.Err() == nil {
 			s.observed[key] = o
 		}
