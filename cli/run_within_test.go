@@ -48,9 +48,9 @@ func TestAHarmWithinBoundsFailsAlthoughItIsADesignLimit(t *testing.T) {
 func TestOnlyTheListedHarmsFailWithinBounds(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const bounds, flags = "ttl: 2s, work: 1s, pause: 3s, ", "--lock basic+fence --time-limit 40s"
-	runWithin(t, bounds+"harm: [lost-update]", flags).want(t, judge.ExitExpected, "LIMIT")
+	runWithin(t, bounds+"harm: [lost-update], resource: guarded", flags).want(t, judge.ExitExpected, "LIMIT")
 	runWithin(t, bounds+"harm: [two-holders]", flags).want(t, judge.ExitViolation, "leads to two holders")
-	runWithin(t, bounds+"harm: [lost-update], resource: plain", flags).want(t, judge.ExitViolation, "a lost update")
+	runWithin(t, bounds+"harm: [lost-update]", flags).want(t, judge.ExitViolation, "a lost update")
 }
 
 func TestRunsWithinBoundsHaveTheirDeployment(t *testing.T) {

@@ -20,7 +20,8 @@ func TestService(t *testing.T) {
 			Service{Jobs: 6, Completed: 3, Untried: 3}},
 	} {
 		got, err := New(lockNamed(t, c.lock)).Service(t.Context(), parse(t, c.bounds))
-		if got.Wait, got.WaitLimit = 0, 0; err != nil || got != c.want {
+		got.Wait, got.WaitLimit = 0, 0
+		if err != nil || got != c.want {
 			t.Errorf("%s: got %+v, %v; want %+v", c.name, got, err, c.want)
 		}
 	}

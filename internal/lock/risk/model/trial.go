@@ -224,7 +224,8 @@ func (t *trial) recordRun(r judge.Run) {
 			t.lo[h] = max(t.lo[h], t.next)
 		}
 	}
-	if t.next = t.search(); t.done() {
+	t.next = t.search()
+	if t.done() {
 		t.planLossRun()
 	}
 }
