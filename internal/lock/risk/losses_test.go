@@ -55,7 +55,7 @@ func TestALongHoldIsCountedOnce(t *testing.T) {
 
 // A restart frees the lock for the rest of the hold, however long the TTL is.
 func TestALongTTLHidesNoRestart(t *testing.T) {
-	q := model.Question{TTL: 5 * time.Minute, Use: model.Use{Every: time.Minute, Hold: 2 * time.Second, Clients: 5}}
+	q := model.Question{TTL: time.Hour, Use: model.Use{Every: time.Hour, Hold: 2 * time.Second, Clients: 5}}
 	q.Pauses.Observed, q.Restarts = model.Year, model.Rate{Yearly: 100, Size: time.Millisecond}
 	if a := askBasic(t, q, 10); a.TwoHolders.Yearly == 0 {
 		t.Errorf("%+v", a.Causes)
