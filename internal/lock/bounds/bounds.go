@@ -54,8 +54,8 @@
 //
 // etcd and ZooKeeper have three members, and PostgreSQL has one server, whatever nodes and topology say. A crash
 // strikes the leader or any other member. A failover is a crash of one member, because a majority has every grant. The
-// leases of etcd and ZooKeeper follow a monotonic clock, whose rate holdfast cannot change. The TTL is whole seconds for
-// etcd, and at most 40 s for ZooKeeper.
+// leases of etcd and ZooKeeper follow a monotonic clock, whose rate holdfast cannot change. The TTL is whole seconds
+// for etcd, and at most 40 s for ZooKeeper.
 package bounds
 
 import (

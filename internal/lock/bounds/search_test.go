@@ -29,7 +29,8 @@ var questions = []struct {
 	holders, update    int
 }{
 	{"a pause and a step add up", "redlock", pauseAndStep, 2, 2},
-	{"all listed faults can strike one hold", "basic", "work: 2s, pause: 3s, late-message: 3s, clock-step: {by: 3s}", 3, 3},
+	{"all listed faults can strike one hold", "basic",
+		"work: 2s, pause: 3s, late-message: 3s, clock-step: {by: 3s}", 3, 3},
 	{"one fault at a time", "redlock", pauseAndStep + ", at-once: 1", none, none},
 	{"the wait for a silent minority counts", "redlock", "work: 3.95s, pause: 4s, clock-step: {by: 2s}", 2, 2},
 	{"two majorities of four share two nodes", "redlock", pauseAndStep + ", nodes: 4", none, none},

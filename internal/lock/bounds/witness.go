@@ -77,7 +77,8 @@ func (s *Search) witness(ctx context.Context, found *evidence, harm Harm) (*Witn
 // step stands for contention, and not for a fault of the bounds, whose cut-off strikes all nodes.
 func (r *Result) IsSetup(f facts.Fault) bool {
 	isSpared := func(node string) bool {
-		return !slices.ContainsFunc(f.On, func(link string) bool { return slices.Contains(strings.Split(link, "->"), node) })
+		endsAtNode := func(link string) bool { return slices.Contains(strings.Split(link, "->"), node) }
+		return !slices.ContainsFunc(f.On, endsAtNode)
 	}
 	isPartialCut := f.Fault == nemesis.Cut{}.Kind() && slices.ContainsFunc(nodeNames(1, r.Nodes), isSpared)
 	return r.Topology == cluster.Independent && (isPartialCut || f.Fault == nemesis.ErrorReply{}.Kind())

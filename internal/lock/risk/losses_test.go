@@ -48,7 +48,7 @@ func TestALongHoldIsCountedOnce(t *testing.T) {
 		a := askBasic(t, q, 20)
 		overlapped, lost := a.TwoHolders.Yearly/grants, a.LostWrite.Yearly/grants
 		if math.Abs(overlapped-0.35) > 0.02 || math.Abs(lost-0.28) > 0.02 {
-			t.Errorf("with a TTL of %v, %.2f of the holds are overlapped, and %.2f lose their write", ttl, overlapped, lost)
+			t.Errorf("TTL %v: %.2f of the holds are overlapped, and %.2f lose their write", ttl, overlapped, lost)
 		}
 	}
 }

@@ -252,7 +252,8 @@ func TestOnlyTheRowsThatTheServerKeepsAreReported(t *testing.T) {
 		s.expect("INSERT INTO t VALUES ('a')", "")
 		s.expect(`DO $$ BEGIN INSERT INTO t VALUES ('b');
 			BEGIN DELETE FROM t; RAISE 'undo'; EXCEPTION WHEN OTHERS THEN NULL; END; END $$`, "")
-		s.expect("BEGIN; SAVEPOINT s; INSERT INTO t VALUES ('c'); ROLLBACK TO s; DELETE FROM t WHERE name = 'a'; END", "")
+		s.expect("BEGIN; SAVEPOINT s; INSERT INTO t VALUES ('c'); ROLLBACK TO s", "")
+		s.expect("DELETE FROM t WHERE name = 'a'; COMMIT", "")
 		s.expect("BEGIN; DELETE FROM t; ROLLBACK", "")
 		if got, want := strings.Join(w.changes, ", "), "put t(a), put t(b), deleted t(a)"; got != want {
 			t.Errorf("got the changes %q, want %q", got, want)

@@ -80,7 +80,8 @@ function draw() {
   for (let n = -3; n <= doublings; n++) {
     const ttl = curve.asked * 2 ** n;
     const marks = [ttl === curve.asked && "yours", ttl === curve.Enough && "enough"].filter(Boolean).join(", ");
-    if (n % labelEvery === 0) add("text", { x: x(ttl), y: bottom + 19, "text-anchor": "middle" }, time(ttl).replace(" ", ""));
+    const label = n % labelEvery === 0 ? time(ttl).replace(" ", "") : "";
+    add("text", { x: x(ttl), y: bottom + 19, "text-anchor": "middle" }, label);
     if (!marks) continue;
     add("path", { class: "grid", d: `M${x(ttl)} ${top}V${bottom}` });
     add("text", { x: x(ttl), y: top - 3, "text-anchor": "middle" }, marks);

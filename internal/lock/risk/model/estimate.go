@@ -163,8 +163,8 @@ func resampleTrials(finished []*trial, worst *trial, harmful harmCount, surely b
 	return sum / (all + x)
 }
 
-// unseenLength returns the length of the entry that the upper bound adds to the log. It does not grow with the TTL of an
-// alternative, which would then seem to lose more writes.
+// unseenLength returns the length of the entry that the upper bound adds to the log. It does not grow with the TTL of
+// an alternative, which would then seem to lose more writes.
 func (p *part) unseenLength() time.Duration {
 	return min(max(3*cmp.Or(p.question.askedTTL, p.question.TTL), 2*p.log().Longest()), maxPause)
 }

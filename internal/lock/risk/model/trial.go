@@ -156,8 +156,8 @@ func (p *part) draw(seed uint64, n int) {
 const renewedFor = 20
 
 // askers returns the probabilities that another client asks by the end of a hold and its lease (near),
-// and by the end of the longest pause (far). Without a log, near is the end of the hold alone, or a long TTL would leave
-// no trial for the few clients that ask within it. If late is true, the cases in between get half the trials.
+// and by the end of the longest pause (far). Without a log, near is the end of the hold alone, or a long TTL would
+// leave no trial for the few clients that ask within it. If late is true, the cases in between get half the trials.
 func (p *part) askers(hold time.Duration) (near, far float64, late bool) {
 	u, end := p.question.Use, p.busy(hold)+p.question.TTL
 	near, far = u.askedBy(p.busy(hold)), u.askedBy(end)

@@ -52,7 +52,9 @@ func enough(all []*Answer, ample time.Duration) time.Duration {
 		return 0
 	}
 	for i, a := range all {
-		improves := func(b *Answer) bool { return better(b.TwoHolders, a.TwoHolders) || better(b.LostWrite, a.LostWrite) }
+		improves := func(b *Answer) bool {
+			return better(b.TwoHolders, a.TwoHolders) || better(b.LostWrite, a.LostWrite)
+		}
 		if !slices.ContainsFunc(all[i+1:], improves) {
 			return a.TTL
 		}
