@@ -13,9 +13,15 @@ import (
 // Confine returns a job with a random nemesis whose runs stay within the bounds, as they apply to its lock. The
 // bounds were read from file.
 func (b Bounds) Confine(j archive.Job, lock impl.Spec, file string) (archive.Job, error) {
+	untried := Lock{Spec: lock}.whyUntried(b)
 	d, b := Lock{Spec: lock}.deploy(b)
-	if d.topology == cluster.RedisCluster {
+	switch {
+	case untried != "":
+		return j, errors.New(untried)
+	case d.topology == cluster.RedisCluster:
 		return j, errors.New("bounds do not apply to a lock on Redis Cluster")
+	case b.TTL == 0:
+		return j, errNoTTL
 	}
 	j.TTL, j.Topology = b.TTL, ""
 	j.Within.Within = judge.Within{File: file, Nodes: d.nodes}

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/impl"
 	"github.com/holdfast-io/holdfast/internal/lock/risk/pauses"
 	"github.com/holdfast-io/holdfast/reports"
+	"github.com/holdfast-io/holdfast/scenarios"
 )
 
 // known describes the source of a cause's rate.
@@ -96,9 +98,9 @@ func (e Estimate) vague() bool {
 
 // sentence describes one harm. It omits a point estimate that is far below the upper bound, which
 // would be falsely reassuring.
-func (e Estimate) sentence(what string) string {
+func (e Estimate) sentence(what string, isVague bool) string {
 	switch {
-	case e.vague():
+	case isVague:
 		return fmt.Sprintf("%s: these logs are too short to tell. %s to %s times a year are possible.", what, formatRate(e.Low), formatRate(e.High))
 	case e.Yearly == 0:
 		return fmt.Sprintf("%s: no run showed it; more than %s times a year can be ruled out.", what, formatRate(e.High))
@@ -116,13 +118,15 @@ func (a *Answer) Headline() []string { return a.headline(nil) }
 // headline is [Answer.Headline] with the harm that a search has found, which may be nil.
 func (a *Answer) headline(found *Simultaneous) []string {
 	sentence := func(h Harm, e Estimate, what string) string {
+		// The interval of the lost writes is also wide if one pause can lose many, however long the logs are.
+		isVague := e.vague() && a.TwoHolders.vague()
 		switch {
 		case a.Failed > 0:
 			return e.upperBound(what)
-		case e.Yearly == 0 && !e.vague():
-			return cmp.Or(found.harmSentence(h, e, what), e.sentence(what))
+		case e.Yearly == 0 && !isVague:
+			return cmp.Or(found.harmSentence(h, e, what), e.sentence(what, isVague))
 		}
-		return e.sentence(what)
+		return e.sentence(what, isVague)
 	}
 	lines := []string{
 		sentence(TwoHolders, a.TwoHolders, "Two clients hold "+reports.Printable(a.Lock)+" at once"),
@@ -139,12 +143,22 @@ func (a *Answer) headline(found *Simultaneous) []string {
 func (r Report) Headline() []string {
 	lines := r.Answer.headline(r.Simultaneous)
 	lines = append(lines, r.Simultaneous.headline(lines)...)
+	if r.ignoresTokens() {
+		lines = append(lines, "Assumed: the resource ignores the lock's fencing tokens; if it checks them, "+
+			"write resource: guarded in the risk file.")
+	}
 	for _, in := range r.Inputs {
 		if in.Warning != "" {
 			lines = append(lines, reports.Printable(fmt.Sprintf("Check %s: %s.", cmp.Or(in.File, "the input"), in.Warning)))
 		}
 	}
 	return lines
+}
+
+// ignoresTokens reports whether the lock has fencing tokens that the resource does not check.
+func (a *Answer) ignoresTokens() bool {
+	hasTokens := len(a.parts) > 0 && slices.Contains(a.parts[0].lock.Abilities, impl.AbilityFence)
+	return hasTokens && a.Resource == scenarios.Plain
 }
 
 // upperBound describes one harm when failed runs make the point estimate unreliable.
@@ -215,17 +229,22 @@ func (r *Report) Remarks() []string {
 		out = append(out, "The estimate was interrupted; these are partial results.")
 	case r.anyTTLFailed():
 		out = append(out, "No TTL is recommended, because some runs failed.")
+	case len(r.TTLs) == 1: // the lock has a fixed TTL
 	case r.TwoHolders.vague():
 		out = append(out, "These logs are too short to choose a TTL.")
 	case r.Enough > 0 && len(r.Simultaneous.combinations()) > 0:
 		out = append(out, fmt.Sprintf("The estimates alone show no benefit from a TTL above %s.", length(r.Enough)))
 	case r.Enough > 0:
 		out = append(out, fmt.Sprintf("These logs show no benefit from a TTL above %s, and a longer TTL means a longer wait after a holder crashes.", length(r.Enough)))
-	case slices.ContainsFunc(r.TTLs, func(a *Answer) bool { return a.TTL > q.Use.Hold }):
-		out = append(out, "Even the longest TTL shown still reduced the risk.")
+	default:
+		out = append(out, "No TTL is recommended, because a longer one than could be tried might still reduce the risk.")
 	}
 	if len(r.TTLs) > 0 && r.TTLs[0].TTL <= q.Use.Hold {
 		out = append(out, fmt.Sprintf("With a TTL of %s or less, work finishes in time only if the lock renews its lease. Abandoned work is not counted.", length(q.Use.Hold)))
+	}
+	if r.Resource == scenarios.Plain {
+		out = append(out, "The resource accepts every write, unless an alternative says otherwise. One late write "+
+			"can lose all that were made since its read, and each of them counts.")
 	}
 	out = append(out, r.Simultaneous.remarks()...)
 	for _, p := range r.parts {
