@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/holdfast-io/holdfast/checker/judge"
@@ -106,10 +107,34 @@ func TestWhichReportsAreFinished(t *testing.T) {
 		"--first":          {judge.Case{Reason: judge.StoppedAtFirst}, judge.ExitViolation, true},
 		"a skipped run":    {judge.Case{Reason: "the budget"}, judge.ExitViolation, false},
 		"some random runs": {judge.Case{Run: ran, Totals: &judge.Totals{Missing: 1}}, judge.ExitUnknown, false},
+		"a failed run":     {judge.Case{Run: ran, Status: judge.CaseError}, judge.ExitViolation, false},
 		"an error":         {judge.Case{Run: ran}, judge.ExitError, false},
 	} {
 		if got := isFinished(t.Context(), &judge.Report{Cases: []judge.Case{c.Case}, ExitCode: c.code}); got != c.want {
 			t.Errorf("%s: finished is %t", name, got)
+		}
+	}
+}
+
+// firstWrite calls a function when a command begins to print.
+type firstWrite struct{ call func() }
+
+func (w firstWrite) Write(b []byte) (int, error) {
+	w.call()
+	return len(b), nil
+}
+
+// These commands print their verdict before they have finished.
+func TestAnEarlyVerdictIsStoredBeforeItIsPrinted(t *testing.T) {
+	for _, line := range []string{
+		"explore basic --within example --quick", "run random-faults --lock basic --time-limit 3s",
+	} {
+		t.Chdir(t.TempDir())
+		stored := 0
+		out := firstWrite{sync.OnceFunc(func() { stored = len(resultsIn(t)) })}
+		whole.execute(t.Context(), strings.Fields(line+" --quiet"), nil, out, io.Discard)
+		if stored == 0 {
+			t.Errorf("%s has printed its verdict before storing it", line)
 		}
 	}
 }

@@ -121,7 +121,8 @@ func isFinished(ctx context.Context, report *judge.Report) bool {
 	isCutShort := func(c judge.Case) bool {
 		lacksRuns := c.Run == nil || c.AllRuns().Missing > 0
 		hasSpentBudget := c.Coverage != nil && c.Coverage.Unknown == search.BudgetSpent
-		return lacksRuns && c.Reason != judge.StoppedAtFirst || hasSpentBudget
+		hasFailedRun := c.Status == judge.CaseError // a finding outranks it in the exit code
+		return lacksRuns && c.Reason != judge.StoppedAtFirst || hasSpentBudget || hasFailedRun
 	}
 	hasStopped := ctx.Err() != nil || report.ExitCode == judge.ExitError
 	return !hasStopped && !slices.ContainsFunc(report.Cases, isCutShort)

@@ -362,6 +362,8 @@ func (f *validator) resource(r *Resource) {
 		f.problem("a %s by %s found version %d, but the previous event left version %d", r.F, r.Client, r.Before, *f.resourceVersion)
 	case r.F == Write && r.Applied && r.Version <= r.Before:
 		f.problem("a write by %s produced version %d from version %d, want a newer one", r.Client, r.Version, r.Before)
+	case r.F == Write && (r.Seen < 0 || r.Seen > r.Before):
+		f.problem("a write by %s had read version %d, which did not exist before version %d", r.Client, r.Seen, r.Before)
 	case !(r.F == Write && r.Applied) && r.Version != r.Before:
 		f.problem("a %s by %s wrote nothing but produced version %d from version %d", r.F, r.Client, r.Version, r.Before)
 	}

@@ -69,6 +69,9 @@ func TestValidate(t *testing.T) {
 		{name: "a store that forgets", events: after(kept(3, Write, 0, 1), kept(4, Read, 0, 0)), index: 3},
 		{name: "a store that somebody else writes to", events: after(kept(3, Write, 0, 1), kept(4, Write, 2, 3)), index: 3},
 		{name: "a write that makes nothing newer", events: after(kept(3, Write, 1, 1)), index: 2},
+		{name: "a write that has read the future", index: 2, events: after(Event{T: 3, Resource: &Resource{
+			Client: "c1", F: Write, Acq: 1, Seen: 1, Version: 1, Applied: true,
+		}})},
 		{name: "a read that writes", events: after(kept(3, Read, 0, 1)), index: 2},
 		{name: "a resource that is not new", events: after(kept(3, Read, 5, 5), kept(4, Write, 5, 6)), index: -2},
 		{name: "a stall", events: []Event{{T: 1, Stall: &Stall{On: "n1", For: 3, Lost: 2, Longest: 2}}}, index: -2},
