@@ -17,7 +17,7 @@
 //
 // Add the step, a row in the table of this package, and a row in tests/internal/corpus/mutants.go. TestTwins and
 // TestEveryMutantIsAccountedFor fail until they exist. If the judge does not call the mutant a bug, give its severity
-// in severities.go. TestMutantWitnesses compares that severity with the witness, and TestGateAgreesWithSeverities with
+// in severities.go. TestMutantWitnesses compares that severity with the witness, and TestRecordHasTheKnownAnswers with
 // the gate. After changing a lock, regenerate the copies:
 //
 //	go test ./impl/mutants/internal/twins -update

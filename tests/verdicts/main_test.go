@@ -1,7 +1,7 @@
 // Package verdicts runs the corpus of known answers in three tiers:
 //
-//	no tag       the witnesses of a sample of the locks in Go, and the same runs of their twins
-//	integration  every other witness, the short Go tests, and the whole search for a sample
+//	no tag       the witnesses of a sample of the locks in Go, the same runs of their twins, and stored histories
+//	integration  every other witness, the short Go tests, and the record: the findings of each lock's whole gate
 //	long         the whole search for every entry
 //
 // With -update, a search records the witness of each bug that it finds.
@@ -37,9 +37,20 @@ var root, _ = filepath.Abs("../..")
 func TestMain(m *testing.M) {
 	phasecount.Install()
 	if os.Getenv(commandVariable) != "" {
-		cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}.Main()
+		program().Main()
 	}
 	os.Exit(storetest.Run(m))
+}
+
+// program returns the command holdfast. If a lock of the corpus is selected, that is its only lock.
+func program() cli.Program {
+	for _, e := range corpus.GoEntries() {
+		if e.ID() == os.Getenv(entryVariable) {
+			e.Config.Name, e.Config.Baseline = "lock", ""
+			return cli.Program{Locks: []holdfast.Config{e.Config}}
+		}
+	}
+	return cli.Program{Catalogue: builtin.Locks(), Servers: servers.Real()}
 }
 
 // table is the corpus.

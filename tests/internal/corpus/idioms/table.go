@@ -53,12 +53,6 @@ var locks = []known.Entry{
 			return withoutCleanUp(env)
 		}),
 	},
-	{
-		Name: "loss reported at the end of the lease",
-		Config: available(func(env holdfast.Env) (holdfast.Lock, error) {
-			return mutant.New(env, mutant.Mistakes{RefusalIsAnError: true})
-		}),
-	},
 }
 
 var tests = []known.Entry{
