@@ -18,6 +18,8 @@ const (
 	workerVariable = "POOL_TEST_WORKER"
 	// exclusiveVariable names a file that only one worker can create, like a port.
 	exclusiveVariable = "POOL_TEST_EXCLUSIVE"
+	// dedicated is the value of workerVariable for a worker that is not embedded.
+	dedicated = "dedicated"
 )
 
 func TestMain(m *testing.M) {
@@ -27,17 +29,24 @@ func TestMain(m *testing.M) {
 	if path := os.Getenv(exclusiveVariable); path != "" && os.Mkdir(path, 0o700) != nil {
 		os.Exit(1)
 	}
+	if os.Getenv(workerVariable) == dedicated {
+		_ = Serve(os.Stdin, os.Stdout, answer)
+		time.Sleep(100 * time.Millisecond) // it reaps its programs
+		return
+	}
 	_ = Embedded(context.Background(), func(_ context.Context, in io.Reader, out io.Writer) error {
-		return Serve(in, out, func(request string) (int, error) {
-			switch request {
-			case "panic":
-				panic("as requested")
-			case "hang":
-				time.Sleep(time.Hour)
-			}
-			return os.Getpid(), nil
-		})
+		return Serve(in, out, answer)
 	})
+}
+
+func answer(request string) (pid int, err error) {
+	switch request {
+	case "panic":
+		panic("as requested")
+	case "hang":
+		time.Sleep(time.Hour)
+	}
+	return os.Getpid(), nil
 }
 
 func command(env ...string) func() *exec.Cmd {
@@ -73,6 +82,20 @@ func TestWorkerIsReusedUntilItDies(t *testing.T) {
 	}
 	if next, err := call(t.Context(), &p, command(), ""); err != nil || next == first {
 		t.Errorf("process %d, and after its death %d (%v)", first, next, err)
+	}
+}
+
+// A worker that is killed cannot wait for its programs.
+func TestIdleWorkerExitsByItself(t *testing.T) {
+	var p Pool
+	cmd := exec.Command(os.Args[0])
+	cmd.Env = append(os.Environ(), workerVariable+"="+dedicated)
+	if _, err := call(t.Context(), &p, func() *exec.Cmd { return cmd }, ""); err != nil {
+		t.Fatal(err)
+	}
+	p.Close()
+	if !cmd.ProcessState.Success() {
+		t.Errorf("the worker ended with %v", cmd.ProcessState)
 	}
 }
 

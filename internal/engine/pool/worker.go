@@ -19,8 +19,8 @@ import (
 const (
 	// exitTimeout is how long a dying worker may take to finish its output.
 	exitTimeout = time.Second
-	// teardownTimeout is how long an embedded worker may take to exit: a test binary stops
-	// the servers of its TestMain then.
+	// teardownTimeout is how long an idle worker may take to exit. It reaps its programs then, and a test binary
+	// stops the servers of its TestMain.
 	teardownTimeout = 10 * time.Second
 )
 
@@ -152,13 +152,10 @@ func (w *Worker) wait(timeout time.Duration) (killed bool, exit error) {
 	return !timer.Stop(), exit
 }
 
-// stop ends the worker. A dedicated one is killed at once: it is idle, or stuck in a run.
+// stop lets the worker exit. If it were killed, nobody would wait for its programs, and tools such as time would miss
+// their cost.
 func (w *Worker) stop() {
-	timeout := time.Duration(0)
-	if w.embedded {
-		timeout = teardownTimeout
-	}
-	_, _ = w.wait(timeout) // a killed worker always exits with an error
+	_, _ = w.wait(teardownTimeout) // its runs have been reported
 	w.unpin()
 }
 

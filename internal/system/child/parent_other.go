@@ -8,3 +8,6 @@ func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {} // not supported on 
 
 // Tie does nothing on this system.
 func Tie(int) (cut func()) { return func() {} }
+
+// ReapTied does nothing on this system.
+func ReapTied() {}

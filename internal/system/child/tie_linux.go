@@ -1,6 +1,14 @@
 package child
 
-import "golang.org/x/sys/unix"
+import (
+	"errors"
+	"sync"
+
+	"golang.org/x/sys/unix"
+)
+
+// tiedGroups has the groups whose tie has not been cut.
+var tiedGroups sync.Map
 
 // Tie makes the kernel kill a process group when this process exits or cut is called. The parent-death
 // signal is not enough, because it does not reach grandchildren.
@@ -8,7 +16,40 @@ import "golang.org/x/sys/unix"
 // A socket can signal a group when its peer is closed. This process holds both ends of a pair, so
 // that whichever is closed first is reported by the other. Where the kernel refuses, the group
 // runs untied.
-func Tie(group int) (cut func()) { return tie(-group) }
+func Tie(group int) (cut func()) {
+	tiedGroups.Store(group, nil)
+	cutSocket := tie(-group)
+	return func() {
+		tiedGroups.Delete(group)
+		cutSocket()
+	}
+}
+
+// ReapTied kills the groups of [Tie] and waits for this process's children in them. Call it just before exiting. The
+// kernel would kill them too, but it adds their CPU time to this process's only if they are waited for.
+func ReapTied() {
+	var killed []int
+	for key := range tiedGroups.Range {
+		// A group without a child of this process has ended, and its ID may be another's by now.
+		group := key.(int)
+		if unix.Waitid(unix.P_PGID, group, new(unix.Siginfo), unix.WEXITED|unix.WNOHANG|unix.WNOWAIT, nil) == nil {
+			_ = unix.Kill(-group, unix.SIGKILL) // it may have exited
+			killed = append(killed, group)
+		}
+	}
+	for _, group := range killed {
+		Reap(-group)
+	}
+}
+
+// Reap waits for a killed process, or for a group if pid is negative, as far as they are this process's children.
+func Reap(pid int) {
+	for {
+		if _, err := unix.Wait4(pid, nil, 0, nil); err != nil && !errors.Is(err, unix.EINTR) {
+			return
+		}
+	}
+}
 
 // TieProcess is [Tie] for one process, in whichever group it is by then.
 func TieProcess(pid int) (cut func()) { return tie(pid) }

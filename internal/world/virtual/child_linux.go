@@ -61,11 +61,7 @@ func (c child) answer(a answer) error {
 // reap kills the process and its group, waits for it to exit, and closes its sockets.
 func (c child) reap() {
 	_, _ = syscall.Kill(-c.pid, syscall.SIGKILL), syscall.Kill(c.pid, syscall.SIGKILL)
-	for {
-		if _, err := syscall.Wait4(c.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
-			break
-		}
-	}
+	proc.Reap(c.pid)
 	closeAll([]int{c.control, c.in, c.out, c.errs})
 	c.untie()
 }

@@ -106,12 +106,3 @@ func exitedNormally(pid int) bool {
 	stat, err := proc.TaskOf(pid).Stat()
 	return err == nil && stat.WaitStatus >= 0 && syscall.WaitStatus(stat.WaitStatus).Exited()
 }
-
-// reapOrphan reaps a killed process, or a group if pid is negative, if this process has inherited it.
-func reapOrphan(pid int) {
-	for {
-		if _, err := syscall.Wait4(pid, nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {
-			return
-		}
-	}
-}

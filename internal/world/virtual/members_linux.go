@@ -172,7 +172,7 @@ func endFamily(first child, members []*member) {
 	killMembers(members)
 	first.reap()
 	releaseMembers(members)
-	reapOrphan(-first.pid)
+	proc.Reap(-first.pid)
 }
 
 func killMembers(members []*member) {
@@ -186,7 +186,7 @@ func killMembers(members []*member) {
 func releaseMembers(members []*member) {
 	for _, m := range members {
 		m.disconnect()
-		reapOrphan(m.pid)
+		proc.Reap(m.pid)
 		// A copy is the child of its original. Until it has exited, it may hold the lock of a file.
 		for m.id != m.pid && !hasExited(m.pid) {
 			_ = syscall.Nanosleep(&syscall.Timespec{Nsec: int64(200 * time.Microsecond)}, nil)
