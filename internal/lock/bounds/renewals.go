@@ -22,9 +22,17 @@ func (t *timeline) readRenewal(c command) {
 	t.lastOfHold = c.at
 	switch {
 	case len(t.renewals) == 0 || c.at-previous > sameMoment:
-		t.renewals = append(t.renewals, c)
+		t.addRenewal(c)
 	case len(t.renewals) == 1 && c.at > previous && len(t.followUps) < maxFollowUps: // a transaction is one request
 		t.followUps = append(t.followUps, c)
+	}
+}
+
+// addRenewal keeps the whole command only if a fault may aim at it.
+func (t *timeline) addRenewal(c command) {
+	t.renewedAt = append(t.renewedAt, c.moment())
+	if len(t.renewals) < maxRequests {
+		t.renewals = append(t.renewals, c)
 	}
 }
 
@@ -54,7 +62,7 @@ func (t *timeline) given(chosen []placement) *timeline {
 // write. longer is a hold that lasts as long.
 func (t *timeline) withRenewalsOf(longer *timeline) *timeline {
 	short, waiting := *t, *t
-	waiting.renewals, waiting.followUps = longer.renewals, longer.followUps
+	waiting.renewals, waiting.renewedAt, waiting.followUps = longer.renewals, longer.renewedAt, longer.followUps
 	waiting.requests = min(longer.requests, maxRequests)
 	short.withLateWrite = &waiting
 	return &short
@@ -110,12 +118,12 @@ func (t *timeline) shorterWork(isWriteLate bool) []time.Duration {
 //	8.7  the next one ends the longest gap of the work
 //	12   the holder pauses before its write, for longer than that gap
 func (t *timeline) endOfLongestGap() (end time.Duration) {
-	extensions, previous := t.renewals, command{at: t.granted}
+	extensions, previous := t.renewedAt, moment{at: t.granted}
 	if t.hasLease {
 		extensions = t.extensions
 	}
 	if t.vote != nil {
-		previous = *t.vote
+		previous = t.vote.moment()
 	}
 	var longest time.Duration
 	for _, c := range extensions {

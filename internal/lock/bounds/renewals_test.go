@@ -59,16 +59,27 @@ func TestFaultsAimAtEachRequestOfARenewal(t *testing.T) {
 	}
 }
 
+func TestALongHoldKeepsFewCommands(t *testing.T) {
+	_, calm, err := New(lockNamed(t, "reference")).calm(t.Context(), parse(t, "work: 101s"), freeLock)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if kept, all := len(calm.renewals), len(calm.renewedAt); kept != maxRequests || all != 30 {
+		t.Errorf("it keeps %d commands and %d moments, want %d and 30", kept, all, maxRequests)
+	}
+}
+
 func TestTheWorkEndsWhenTheLeaseIsOldest(t *testing.T) {
-	at := func(time, step float64) command { return command{at: seconds(time), clock: seconds(100 + time + step)} }
+	at := func(time, step float64) moment { return moment{at: seconds(time), clock: seconds(100 + time + step)} }
 	for name, c := range map[string]struct {
-		extensions []command
+		extensions []moment
 		want       float64
 	}{
-		"after a late reply, and not after the pause before the write": {[]command{at(3, 0), at(8, 0), at(18, 0)}, 8},
-		"after a step of the clock":                                    {[]command{at(4, 0), at(7, 2), at(10, 2)}, 7},
+		"after a late reply, and not after the pause before the write": {[]moment{at(3, 0), at(8, 0), at(18, 0)}, 8},
+		"after a step of the clock":                                    {[]moment{at(4, 0), at(7, 2), at(10, 2)}, 7},
 	} {
-		hold := timeline{hasLease: true, vote: new(at(0, 0)), checked: 12 * time.Second, extensions: c.extensions}
+		vote := command{clock: at(0, 0).clock}
+		hold := timeline{hasLease: true, vote: &vote, checked: 12 * time.Second, extensions: c.extensions}
 		if got := hold.endOfLongestGap(); got != seconds(c.want) {
 			t.Errorf("%s: got %v, want %vs", name, got, c.want)
 		}

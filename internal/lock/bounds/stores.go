@@ -81,12 +81,12 @@ func (t *timeline) readRequests(times []int64, atAcquire nemesis.Trigger, called
 			t.vote = new(sentAfter(atAcquire, calledAt, at))
 		case at < t.released:
 			if at-previous > burstGap {
-				t.renewals = append(t.renewals, sentAfter(t.atGrant, t.granted, at))
+				t.addRenewal(sentAfter(t.atGrant, t.granted, at))
 			}
 			previous = at
 		}
 	}
-	for _, renewal := range t.renewals {
+	for _, renewal := range t.renewedAt {
 		if renewal.at < t.granted+ttl {
 			t.requests++
 		}

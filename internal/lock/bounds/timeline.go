@@ -30,13 +30,13 @@ type timeline struct {
 	// earlier are the holder's commands on n1 before its last vote: those of an earlier hold's release, or
 	// of refused attempts.
 	earlier []command
-	// vote is its last command on the last pivot before the grant. renewals has the first command of each call
+	// vote is its last command on the last pivot before the grant. renewals has the first command of the first few calls
 	// during the hold, and followUps the further ones of the first call. lastOfHold is the time of the latest.
 	vote                *command
 	renewals, followUps []command
 	lastOfHold          time.Duration
-	// extensions are the commands of the hold that have postponed the expiry of a key.
-	extensions []command
+	// renewedAt has the start of every such call, and extensions the commands that have postponed the expiry of a key.
+	renewedAt, extensions []moment
 	// hasCloseCall reports whether one of them came less than [closeCall] before that expiry.
 	hasCloseCall bool
 	// withLateWrite is set in a run without faults whose hold has renewals only if its write is late.
@@ -60,6 +60,12 @@ type opening struct {
 	// isFree reports whether a majority of the nodes then had no key with an expiry.
 	isFree bool
 }
+
+// moment is when a node has executed a command: at is the time in the run, and clock the time on the node. A search
+// keeps the timeline of every run, and a long hold has thousands of renewals, so it keeps no more of most.
+type moment struct{ at, clock time.Duration }
+
+func (c command) moment() moment { return moment{c.at, c.clock} }
 
 // command is one command of the holder on a node.
 type command struct {
@@ -298,7 +304,7 @@ func (r *timelineReader) readExpiry(ev *history.Server) {
 	expiry := time.Duration(ev.Clock) + time.Duration(ev.PTTL)*time.Millisecond
 	if r.isHolding() && expiry > r.latestExpiries[ev.Key]+sameMoment {
 		left := r.latestExpiries[ev.Key] - time.Duration(ev.Clock)
-		r.extensions, r.hasCloseCall = append(r.extensions, *r.last), r.hasCloseCall || left.Abs() < closeCall
+		r.extensions, r.hasCloseCall = append(r.extensions, r.last.moment()), r.hasCloseCall || left.Abs() < closeCall
 	}
 	r.latestExpiries[ev.Key] = expiry
 }
