@@ -52,7 +52,7 @@ func startChild(start func(far [socketCount]int) (pid int, err error)) (child, e
 
 // answer sends an answer to the library. If the process has exited, the next read reports it.
 func (c child) answer(a answer) error {
-	if err := syscall.Sendmsg(c.control, a.bytes(), nil, nil, syscall.MSG_NOSIGNAL); err != nil && !errors.Is(err, syscall.EPIPE) {
+	if _, err := sendNow(c.control, a.bytes()); err != nil && !errors.Is(err, syscall.EPIPE) {
 		return fmt.Errorf("answer the program: %w", err)
 	}
 	return nil

@@ -193,7 +193,7 @@ func (c *conn) deliver(now int64) bool {
 	if len(*in) == 0 {
 		return !c.eof
 	}
-	n, err := syscall.SendmsgN(c.fd, *in, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL)
+	n, err := sendNow(c.fd, *in)
 	if err != nil {
 		return errors.Is(err, syscall.EAGAIN) // otherwise the program has closed it
 	}

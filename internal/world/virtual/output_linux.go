@@ -171,7 +171,7 @@ func drain(fd int) (all []byte, closed bool) { return drainInto(nil, fd, math.Ma
 func drainInto(all []byte, fd, limit int) (_ []byte, closed bool) {
 	var buf [16 << 10]byte
 	for len(all) <= limit {
-		n, _, err := syscall.Recvfrom(fd, buf[:], syscall.MSG_DONTWAIT)
+		n, err := receiveNow(fd, buf[:])
 		switch {
 		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
@@ -182,7 +182,7 @@ func drainInto(all []byte, fd, limit int) (_ []byte, closed bool) {
 		if n > cap(all)-len(all) {
 			all = slices.Grow(all, len(all)) // append alone would copy a large slice far more often
 		}
-		all = append(all, buf[:max(n, 0)]...)
+		all = append(all, buf[:n]...)
 	}
 	return all, false
 }

@@ -1,7 +1,6 @@
 package virtual
 
 import (
-	"errors"
 	"net"
 	"slices"
 	"syscall"
@@ -97,11 +96,8 @@ func socketNumber(fd int) int64 {
 // socketEvents returns POLLOUT if a socket has room, and POLLHUP if the program has closed it.
 func socketEvents(fd int) int16 {
 	socket := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}
-	for {
-		if _, err := unix.Poll(socket, 0); !errors.Is(err, unix.EINTR) {
-			return socket[0].Revents
-		}
-	}
+	poll(socket, 0)
+	return socket[0].Revents
 }
 
 func isHungUp(fd int) bool { return socketEvents(fd)&unix.POLLHUP != 0 }

@@ -249,7 +249,7 @@ func (p *Process) deliver() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.input) > 0 {
-		n, err := syscall.SendmsgN(p.in, p.input, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL)
+		n, err := sendNow(p.in, p.input)
 		if n < len(p.input) && !errors.Is(err, syscall.EPIPE) {
 			return errors.New("it does not read its standard input")
 		}

@@ -52,9 +52,8 @@ func receiveQuestion(control int, w *watchdog) (q question, fd int, err error) {
 	if err := w.begin(); err != nil {
 		return q, -1, err
 	}
-	pollBriefly(control)
 	for {
-		n, rights, _, _, err := syscall.Recvmsg(control, q.bytes(), oob, syscall.MSG_CMSG_CLOEXEC)
+		n, rights, err := receiveSoon(control, q.bytes(), oob)
 		switch {
 		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
@@ -70,24 +69,6 @@ func receiveQuestion(control int, w *watchdog) (q question, fd int, err error) {
 			fd, err := parseDescriptor(oob[:rights])
 			return q, fd, err
 		}
-	}
-}
-
-// pollBriefly waits briefly for the next question in a raw system call. In an ordinary one, Go's
-// scheduler would hand the processor to another thread and back, which takes longer than most
-// programs take to respond.
-func pollBriefly(control int) {
-	poll([]unix.PollFd{readable(control)}, 2*time.Millisecond)
-}
-
-func readable(fd int) unix.PollFd { return unix.PollFd{Fd: int32(fd), Events: unix.POLLIN} }
-
-// poll marks the descriptors that are readable, or all of them if it is interrupted.
-func poll(fds []unix.PollFd, wait time.Duration) {
-	t := unix.NsecToTimespec(int64(wait))
-	_, _, errno := syscall.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(&fds[0])), uintptr(len(fds)), uintptr(unsafe.Pointer(&t)), 0, 0, 0)
-	for i := 0; errno != 0 && i < len(fds); i++ {
-		fds[i].Revents = unix.POLLIN
 	}
 }
 

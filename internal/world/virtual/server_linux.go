@@ -9,7 +9,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-	"unsafe"
 )
 
 // Server is a server process in virtual time. Unlike a [Process] it has no goroutine: it runs only
@@ -99,19 +98,14 @@ func (s *Server) send(a answer, records []byte) error {
 	}
 	b := append(binary.NativeEndian.AppendUint64(append(s.buf[:0], a.bytes()...), uint64(len(records))), records...)
 	for len(b) > 0 {
-		// The server is reading, so a short message does not block, and Go's scheduler need not know.
-		call := syscall.RawSyscall6
-		if len(b) > len(s.buf) {
-			call = syscall.Syscall6
+		n, err := sendNow(s.child.control, b)
+		if errors.Is(err, syscall.EAGAIN) { // the server is still reading a long message
+			n, err = syscall.SendmsgN(s.child.control, b, nil, nil, syscall.MSG_NOSIGNAL)
 		}
-		n, _, errno := call(syscall.SYS_SENDTO, uintptr(s.child.control), uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), syscall.MSG_NOSIGNAL, 0, 0)
-		switch errno {
-		case 0:
-			b = b[n:]
-		case syscall.EINTR:
-		default:
+		if err != nil && !errors.Is(err, syscall.EINTR) {
 			return s.exitError()
 		}
+		b = b[n:]
 	}
 	return nil
 }
@@ -119,9 +113,8 @@ func (s *Server) send(a answer, records []byte) error {
 // receive reads a question and the records that follow it.
 func (s *Server) receive() (a int64, records []byte, err error) {
 	var q question
-	pollBriefly(s.child.control)
 	for have, want, waited := 0, questionSize, time.Duration(0); have < want; {
-		n, err := syscall.Read(s.child.control, s.buf[have:])
+		n, _, err := receiveSoon(s.child.control, s.buf[have:], nil)
 		switch {
 		case errors.Is(err, syscall.EINTR):
 		case errors.Is(err, syscall.EAGAIN):
