@@ -4,8 +4,10 @@ import (
 	"context"
 	"net"
 	"regexp"
+	"runtime"
 	"runtime/debug"
 	"slices"
+	"sync"
 
 	"github.com/holdfast-io/holdfast/impl"
 )
@@ -55,10 +57,27 @@ func (d deferral) covers(stack string) bool {
 	return connects.MatchString(stack) && !subscribes.MatchString(stack)
 }
 
+// ofCallers returns a function that applies [deferral.covers] to its caller's stack. It remembers its answers, because
+// a stack trace is slow, and a PubSub whose server is down dials ten times a second.
+func (d deferral) ofCallers() func() bool {
+	var known sync.Map
+	return func() bool {
+		var calls [100]uintptr // as many as a trace shows
+		runtime.Callers(0, calls[:])
+		isCovered, ok := known.Load(calls)
+		if !ok {
+			isCovered = d.covers(string(debug.Stack()))
+			known.Store(calls, isCovered)
+		}
+		return isCovered.(bool)
+	}
+}
+
 // deferringDialer returns a dialer with which a PubSub connects in the background. Other dials are unchanged.
 func deferringDialer(dial dialFunc, d deferral) dialFunc {
+	coversCaller := d.ofCallers()
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		switch deferred := d.covers(string(debug.Stack())); {
+		switch deferred := coversCaller(); {
 		case deferred && ctx.Err() == nil:
 			later := func(ctx context.Context) (net.Conn, error) { return dial(ctx, network, addr) }
 			c := newDeferredConn(ctx, addr, later)
