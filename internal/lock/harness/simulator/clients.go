@@ -52,6 +52,7 @@ func (s *stage) Begin(strike func()) error {
 		s.running.Add(1)
 		s.clients.Go(func() {
 			defer s.running.Add(-1)
+			defer s.rounds.finish(m.Name)
 			s.waiters.enter(m.Name)
 			if s.build(lockContexts[i], m) {
 				// Clients start at distinct instants, even without a stagger, and on whole microseconds.
