@@ -52,7 +52,7 @@ func startChild(start func(far [socketCount]int) (pid int, err error)) (child, e
 
 // answer sends an answer to the library. If the process has exited, the next read reports it.
 func (c child) answer(a answer) error {
-	if err := syscall.Sendmsg(c.control, a.bytes(), nil, nil, syscall.MSG_NOSIGNAL); err != nil && !errors.Is(err, syscall.EPIPE) {
+	if _, err := sendNow(c.control, a.bytes()); err != nil && !errors.Is(err, syscall.EPIPE) {
 		return fmt.Errorf("answer the program: %w", err)
 	}
 	return nil
@@ -61,11 +61,7 @@ func (c child) answer(a answer) error {
 // reap kills the process and its group, waits for it to exit, and closes its sockets.
 func (c child) reap() {
 	_, _ = syscall.Kill(-c.pid, syscall.SIGKILL), syscall.Kill(c.pid, syscall.SIGKILL)
-	for {
-		if _, err := syscall.Wait4(c.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
-			break
-		}
-	}
+	proc.Reap(c.pid)
 	closeAll([]int{c.control, c.in, c.out, c.errs})
 	c.untie()
 }
