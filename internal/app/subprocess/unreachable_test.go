@@ -11,7 +11,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/app/copies"
 	"github.com/holdfast-io/holdfast/internal/app/plan"
 	"github.com/holdfast-io/holdfast/internal/app/search"
-	"github.com/holdfast-io/holdfast/internal/testkit/needs"
 	"github.com/holdfast-io/holdfast/internal/testkit/storetest"
 )
 
@@ -21,7 +20,6 @@ func hadFault(kind plan.Kind) func(*judge.Report) bool {
 }
 
 func TestALongOutageOutlastsTheRetriesOfRedisPy(t *testing.T) {
-	needs.LongOnly(t, "its searches are costly")
 	const reminds = `
 import redis
 db = redis.Redis()
@@ -42,7 +40,7 @@ while True:
  break
 if first: print('sent')`
 	after := func(failure string) string { return fmt.Sprintf(reminds, failure) }
-	runCases(t, map[string]searchCase{
+	for name, c := range map[string]searchCase{
 		"fails open": {
 			worker: after("first = True"), once: "sent", code: judge.ExitViolation, cause: causes.WriteWithoutLock,
 			has: []string{"long-outage"},
@@ -50,7 +48,10 @@ if first: print('sent')`
 		"fails closed":    {worker: after("raise"), once: "sent", holds: hadFault(plan.LongOutage)},
 		"waits":           {worker: after("continue"), once: "sent", holds: hadFault(plan.LongOutage)},
 		"fills the trace": {worker: spins, once: "sent", code: judge.ExitUnknown, unknown: search.UnjudgedFault},
-	})
+	} {
+		c.selects = "/long-outage/"
+		t.Run(name, c.run)
+	}
 }
 
 func TestAnIdleConnectionLosesItsLock(t *testing.T) {

@@ -1,6 +1,7 @@
 """A Redis client that starts ten times as fast as redis-py. It connects at its first call."""
 
 import _socket
+import atexit
 import os
 import time
 
@@ -33,3 +34,7 @@ def acquire(key="lock", tries=1):
 
 def release(key="lock"):
     call("EVAL", RELEASE, 1, key, WORKER)
+
+
+# A copy exits quickly only if no finalizer is left that holdfast does not know, such as that of a bare socket.
+atexit.register(lambda: vars(state).clear())
