@@ -59,6 +59,8 @@ jobs:
       - if: matrix.part != 'others'
         run: make long PACKAGES=./tests/${{ matrix.part }}
       - if: matrix.part == 'others'
+        run: make test # CI runs these tests only in the full build
+      - if: matrix.part == 'others'
         run: |
           others=$(go list -tags integration,realtime,long ./... | grep -Ev '/tests/(verdicts|applications|released)$')
           make long PACKAGES="$(echo "$others" | paste -s -d ' ' -) ./tools/..."
