@@ -19,7 +19,7 @@ func TestWithoutInvariants(t *testing.T) {
 	t.Run("bugs", func(t *testing.T) {
 		bugs := newRunCounts(t, "bugs found")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
-			switch r := searchWithoutInvariant(t, p, p.Broken, planOf(p)); {
+			switch r := searchWithoutInvariant(t, p, p.Broken, planOf(p), ""); {
 			case r.report.ExitCode == judge.ExitViolation:
 				t.Logf("found: %s", r.report.Defects[0].Violation.Cause)
 				bugs.add(r)
@@ -31,7 +31,7 @@ func TestWithoutInvariants(t *testing.T) {
 	t.Run("twins", func(t *testing.T) {
 		twins := newRunCounts(t, "twins that do not fail")
 		eachPair(t, func(t *testing.T, p incidents.Pair) {
-			switch r := searchWithoutInvariant(t, p, p.Fixed, planOf(p)); {
+			switch r := searchWithoutInvariant(t, p, p.Fixed, planOf(p), ""); {
 			case r.report.ExitCode == judge.ExitViolation:
 				twins.miss(p.Name + " (accused)")
 				t.Errorf("ACCUSED: %s: %s", r.report.Defects[0].Title, r.report.Defects[0].Message)
