@@ -24,8 +24,16 @@ func needApplications(t *testing.T) []string {
 	// The interpreter itself, because a version manager's wrapper takes longer than a search.
 	python, err := exec.Command("python3", "-c", "import sys; print(sys.executable, end='')").Output()
 	needs.Met(t, err)
-	return []string{"PYTHONPATH=" + lib, "PATH=" + filepath.Dir(string(python)) + ":" + os.Getenv("PATH"), "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY="}
+	path := filepath.Dir(string(python)) + ":" + os.Getenv("PATH")
+	env := []string{"PYTHONPATH=" + lib, "PATH=" + path, "GITHUB_ACTIONS=", "GITHUB_STEP_SUMMARY="}
+	if !needs.Long() {
+		env = append(env, oneCore)
+	}
+	return env
 }
+
+// oneCore saves a third of a search, because each core starts the programs for itself. The report is the same.
+const oneCore = "GOMAXPROCS=1"
 
 // needPostgres is [needApplications] for programs that use holdfast's own PostgreSQL.
 func needPostgres(t *testing.T) []string {
