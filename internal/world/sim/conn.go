@@ -27,6 +27,7 @@ type conn struct {
 	timer *time.Timer
 
 	// Guarded by the world's lock.
+	place            *poolUse // until the client closes it
 	lastUp, lastDown int64
 	outbox           []*queued // what the client did during a pause, in order
 	sent             [2]string // the latest requests

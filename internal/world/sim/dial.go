@@ -11,30 +11,36 @@ import (
 
 // dial opens a connection. It takes one round trip, like the TCP handshake.
 func (w *World) dial(ctx context.Context, cl *client, target string) (net.Conn, error) {
+	use := w.takePlace(cl, target)
+	c, err := w.connect(ctx, cl, target)
+	if err != nil {
+		w.failDial(use)
+		return nil, &net.OpError{Op: "dial", Net: "sim", Source: addr(cl.name), Addr: addr(target), Err: err}
+	}
+	c.place = use
+	return c, nil
+}
+
+func (w *World) connect(ctx context.Context, cl *client, target string) (*conn, error) {
 	cl.gate.pass()
 	c, wait, err := w.handshake(ctx, cl, target)
-	fail := func(err error) error {
-		return &net.OpError{Op: "dial", Net: "sim", Source: addr(cl.name), Addr: addr(target), Err: err}
-	}
 	if err != nil {
-		return nil, fail(err)
+		return nil, err
 	}
 	d := w.startDial(handshake{c, wait})
-	select {
-	case <-d.timer.C:
-		c = w.endDial(d)
-	case <-ctx.Done():
-		w.staggerFailedDial(cl, target) // first, so that the other dials of this instant can still trade with it
-		w.endDial(d).shut(net.ErrClosed)
-		return nil, fail(ctx.Err())
+	for d.isInterrupted(ctx) {
+		w.identify(d)
+		if ctx.Err() != nil {
+			w.staggerFailedDial(cl, target) // first, so that the other dials of this instant can still trade with it
+			w.endDial(d).shut(net.ErrClosed)
+			return nil, ctx.Err()
+		}
 	}
+	c = w.endDial(d)
 	cl.gate.pass()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if c.err != nil {
-		return nil, fail(c.err)
-	}
-	return c, nil
+	return c, c.err
 }
 
 // lastSYN is how long Linux waits for the answer to its seventh and last SYN. It waits one second for

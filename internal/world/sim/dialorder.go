@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"context"
 	"runtime"
 	"slices"
 	"strings"
@@ -22,8 +23,23 @@ type pendingDial struct {
 	stack     [32]uintptr
 	goroutine goroutines.Goroutine
 	timer     *time.Timer
-	// handshake is under the world's lock.
+	// asked receives when another dial has begun at the same instant.
+	asked chan struct{}
+	// handshake and isIdentified are under the world's lock.
 	handshake
+	isIdentified bool
+}
+
+// isInterrupted waits for the end of the handshake. It returns true if the dial is canceled first, or must identify
+// itself.
+func (d *pendingDial) isInterrupted(ctx context.Context) bool {
+	select {
+	case <-d.timer.C:
+		return false
+	case <-d.asked:
+	case <-ctx.Done():
+	}
+	return true
 }
 
 // caller returns the functions and the lines on the dial's stack. Unlike addresses and file
@@ -56,8 +72,7 @@ func compareCallers(a, b *pendingDial) int {
 // that is the scheduler's order. They therefore trade connections until they are sorted by call
 // stack, and then by ancestry. No virtual time has passed, so none has used its connection yet.
 func (w *World) startDial(h handshake) *pendingDial {
-	d := &pendingDial{handshake: h, goroutine: goroutines.Current(), timer: time.NewTimer(h.wait)}
-	runtime.Callers(1, d.stack[:])
+	d := &pendingDial{handshake: h, asked: make(chan struct{}, 1), timer: time.NewTimer(h.wait)}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	l := h.conn.up
@@ -67,6 +82,30 @@ func (w *World) startDial(h handshake) *pendingDial {
 	l.dialing = append(l.dialing, d)
 	if len(l.dialing) == 1 {
 		return d
+	}
+	for _, each := range l.dialing {
+		select {
+		case each.asked <- struct{}{}:
+		default:
+		}
+	}
+	return d
+}
+
+// identify records the stack and the ancestry of the calling dial. That is slow, and only needed if dials share their
+// instant. The last one to do so sorts them all.
+func (w *World) identify(d *pendingDial) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if d.isIdentified {
+		return
+	}
+	d.goroutine, d.isIdentified = goroutines.Current(), true
+	runtime.Callers(1, d.stack[:])
+	l := d.conn.up
+	isUnknown := func(each *pendingDial) bool { return !each.isIdentified }
+	if len(l.dialing) < 2 || !time.Now().Equal(l.dialedAt) || slices.ContainsFunc(l.dialing, isUnknown) {
+		return
 	}
 	var opened []handshake
 	for _, each := range l.dialing {
@@ -84,7 +123,6 @@ func (w *World) startDial(h handshake) *pendingDial {
 		each.handshake = opened[i]
 		each.timer.Reset(each.wait)
 	}
-	return d
 }
 
 // endDial returns the connection that a dial has ended up with.

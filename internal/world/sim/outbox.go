@@ -43,7 +43,11 @@ func (c *conn) Write(b []byte) (int, error) {
 
 // Close implements [net.Conn]. Data written before it still arrives. It never blocks, because
 // libraries call it under a mutex, and waiting for a mutex stops virtual time.
-func (c *conn) Close() error { return c.enqueue(&queued{close: true}) }
+func (c *conn) Close() error {
+	err := c.enqueue(&queued{close: true})
+	c.leavePool()
+	return err
+}
 
 // enqueue adds q to the outbox and sends it as soon as the client runs. A Write blocks until
 // then unless the connection is [conn.shared]; there the next Read reports a failure.
