@@ -19,7 +19,7 @@ func (g *generator) setUsualWorkload() {
 		w.UsualTTL = scenarios.LockTTL{Given: true, TTL: longest}
 	}
 	w.Hold, w.Retry, w.Think = nemesis.TTLs(0.4), nemesis.TTLs(0.1), nemesis.TTLs(0.15)
-	w.Resource = scenarios.Guarded
+	w.Resource, w.SkipIdleRetries = scenarios.Guarded, true
 }
 
 // drawDeployment draws the topology and the number of nodes. An even number shows a wrong majority.

@@ -115,6 +115,9 @@ func fit(s *scenarios.Scenario, lock impl.Spec, j archive.Job) (_ *scenarios.Sce
 	if j.Auto {
 		fitted.Expect = nil
 	}
+	if j.Auto && isBuiltIn(j) && len(s.Nemesis) > 0 { // the runs without faults stay exact, for the check of load
+		fitted.Workload.SkipIdleRetries = true
+	}
 	return &fitted, misfit
 }
 

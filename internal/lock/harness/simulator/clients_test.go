@@ -3,6 +3,7 @@ package simulator_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -16,8 +17,10 @@ import (
 
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/impl"
+	"github.com/holdfast-io/holdfast/impl/own"
 	"github.com/holdfast-io/holdfast/impl/reference"
 	"github.com/holdfast-io/holdfast/internal/engine/blame"
 	"github.com/holdfast-io/holdfast/internal/lock/harness/play"
@@ -214,5 +217,22 @@ func TestNoDNSLookup(t *testing.T) {
 		if r.Err != nil || r.Skipped != "" || queries.Load() > 0 || net.DefaultResolver != mock {
 			t.Fatalf("error %v, skipped %q, %d queries", r.Err, r.Skipped, queries.Load())
 		}
+	}
+}
+
+func TestSkippingIdleRetriesSavesAttemptsButNoGrant(t *testing.T) {
+	count := func(skips bool) (attempts, grants int) {
+		s, err := scenarios.Parse("test.yaml", []byte(fmt.Sprintf("{name: test, about: A test., clients: 2, "+
+			"length: 8ttl, workload: {hold: 0.8ttl, think: 0.4ttl, retry: 0.02ttl, skip-idle-retries: %v}}", skips)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := play.Play(t.Context(), play.Config{Scenario: s, Lock: own.Basic(), World: simulator.World{}, Seed: 1})
+		f := facts.Gather(r.History)
+		return len(f.Acquisitions), len(f.Holds())
+	}
+	exactAttempts, exactGrants := count(false)
+	if attempts, grants := count(true); grants != exactGrants || 2*attempts > exactAttempts {
+		t.Errorf("%d grants in %d attempts, and %d in %d without skipping", grants, attempts, exactGrants, exactAttempts)
 	}
 }
