@@ -133,7 +133,7 @@ func Finish(run Run) Run {
 		r.Remarks = run.shorten(r.Remarks)
 		run.Checks[i] = r.Shortened(run.shorten(r.Violations))
 	}
-	run.trace = nil
+	run.facts, run.trace = nil, nil
 	if doubt != "" {
 		unknown := checker.Result{Name: CauseCheck, Verdict: checker.Unknown, Applies: true, Reason: doubt}
 		run.Checks = append(run.Checks, unknown)

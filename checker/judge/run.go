@@ -3,6 +3,7 @@ package judge
 import (
 	"github.com/holdfast-io/holdfast/checker"
 	"github.com/holdfast-io/holdfast/checker/checks"
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/checker/judge/attribution"
 )
 
@@ -61,7 +62,8 @@ type Run struct {
 	// Repeat is the command that reproduces the run.
 	Repeat string `json:"repeat"`
 
-	// trace returns the facts of the history. It is set from [Check] to [Finish].
+	// facts are those of the history, and trace returns them with indexes. Both are set from [Check] to [Finish].
+	facts *facts.Facts
 	trace func() *attribution.Trace
 }
 

@@ -301,8 +301,20 @@ func writeLines(w io.Writer, h *History) error {
 // identical files. It returns "" if the history cannot be encoded.
 func (h *History) SHA256() string {
 	sum := sha256.New()
-	if err := writeLines(sum, h); err != nil {
+	if buf := bufio.NewWriter(sum); writeLines(buf, h) != nil || buf.Flush() != nil {
 		return ""
 	}
 	return hex.EncodeToString(sum.Sum(nil))
+}
+
+// usualLine is a little more than the average length of a line, in bytes.
+const usualLine = 180
+
+// Encode returns what [WriteAll] writes, and what [History.SHA256] returns.
+func (h *History) Encode() (file []byte, sum string, err error) {
+	b := bytes.NewBuffer(make([]byte, 0, (len(h.Events)+10)*usualLine))
+	if err := writeLines(b, h); err != nil {
+		return nil, "", err
+	}
+	return b.Bytes(), fmt.Sprintf("%x", sha256.Sum256(b.Bytes())), nil
 }

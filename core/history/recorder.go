@@ -89,6 +89,9 @@ func (r *Recorder) keep(e Event) []func(Event) {
 		r.dropped++
 		return nil
 	}
+	if len(r.events) == cap(r.events) { // append would grow a long history by only a quarter
+		r.events = slices.Grow(r.events, len(r.events))
+	}
 	r.events = append(r.events, e)
 	return r.observers
 }

@@ -24,6 +24,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-io/holdfast/checker/facts"
 	"github.com/holdfast-io/holdfast/checker/judge"
 	"github.com/holdfast-io/holdfast/core/files/infile"
 	"github.com/holdfast-io/holdfast/core/files/outfile"
@@ -268,13 +269,13 @@ func Remove(dir string) error {
 	return errors.Join(err, os.Remove(dir))
 }
 
-// SaveHistory writes the history.
-func SaveHistory(dir string, h *history.History) error {
-	var b bytes.Buffer
-	if err := history.WriteAll(&b, h); err != nil {
-		return fmt.Errorf("encode the history: %w", err)
+// SaveHistory writes the history, and returns its hash.
+func SaveHistory(dir string, h *history.History) (sha256 string, err error) {
+	file, sha256, err := h.Encode()
+	if err != nil {
+		return "", fmt.Errorf("encode the history: %w", err)
 	}
-	return outfile.Write(filepath.Join(dir, HistoryFile), b.Bytes())
+	return sha256, outfile.Write(filepath.Join(dir, HistoryFile), file)
 }
 
 // SaveVerdict writes the verdict.
@@ -316,13 +317,13 @@ func SaveShown(dir string, texts []string) (map[string]string, error) {
 // SaveReport writes the HTML report to a run's directory and returns its path.
 func SaveReport(dir string, r judge.Run, h *history.History) (string, error) {
 	path := filepath.Join(dir, ReportFile)
-	return path, WriteReport(path, r, h)
+	return path, WriteReport(path, r, h, nil)
 }
 
-// WriteReport writes the HTML report to path.
-func WriteReport(path string, r judge.Run, h *history.History) error {
+// WriteReport writes the HTML report to path. gathered has the facts of the history, or is nil.
+func WriteReport(path string, r judge.Run, h *history.History, gathered *facts.Facts) error {
 	var b bytes.Buffer
-	if err := page.Write(&b, r, h); err != nil {
+	if err := page.Write(&b, r, h, gathered); err != nil {
 		return err
 	}
 	return outfile.Write(path, b.Bytes())

@@ -45,7 +45,10 @@ func TestARunIsReadBack(t *testing.T) {
 		t.Errorf("a second run may write to the directory of one that runs: %v", err)
 	}
 	h := &history.History{Header: history.Header{Schema: history.Schema, Lock: "basic", TTL: time.Second, Clients: 1, Nodes: 1}}
-	must(t, SaveHistory(dir, h))
+	sum, unsaved := SaveHistory(dir, h)
+	if unsaved != nil || sum != h.SHA256() {
+		t.Fatalf("saving returns %q, %v; want the hash %s", sum, unsaved, h.SHA256())
+	}
 	must(t, SaveVerdict(dir, judge.Run{Scenario: "mine", Lock: "basic"}))
 	back, err := ReadJob(dir)
 	must(t, err)

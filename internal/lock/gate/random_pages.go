@@ -12,7 +12,7 @@ import (
 func (s *soak) writePages(r *judge.Report, output runs.Output) {
 	isLinked := map[[2]int]bool{}
 	for t, best := range s.best {
-		if t.kind != ofOther {
+		if t.Kind != archive.OfOther {
 			isLinked[[2]int{best[0].Index, best[0].Part}] = true
 		}
 	}

@@ -140,7 +140,9 @@ func (s *soak) execute(ctx context.Context, batch []*Example) {
 	for _, e := range batch {
 		jobs = append(jobs, s.jobOf(e).Job)
 	}
-	for i, run := range s.Runner.RunAll(ctx, jobs) {
+	runner := s.Runner
+	runner.KeptBefore = func(i int) *archive.Kept { return s.keptBefore(batch[i]) }
+	for i, run := range runner.RunAll(ctx, jobs) {
 		e, t := batch[i], s.tests[batch[i].Index]
 		if e.Part >= t.Next {
 			t.Next, t.Unfinished = e.Part+1, append(t.Unfinished, e.Part)

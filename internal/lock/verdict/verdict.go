@@ -52,12 +52,13 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 	case res.Skipped != "":
 		run.Checks = judge.Skipped(res.Skipped)
 	case res.History != nil && res.History.Header.Void != "":
-		run.HistorySHA256, run.Ops = res.History.SHA256(), CountOps(res.History)
+		run.HistorySHA256, run.Ops = hashOf(res), CountOps(res.History)
 	case res.History != nil:
 		setup := SetupOf(c.Scenario, c.Lock)
 		setup.Subscriptions = res.Subscriptions
 		run = judge.Check(run, res.History, setup)
-		run.HistorySHA256 = res.History.SHA256()
+		res.Facts = judge.FactsOf(run)
+		run.HistorySHA256 = hashOf(res)
 		run.Ops = CountOps(res.History)
 		run.Errors = reports.Errors(res.History, run.Checks)
 	}
@@ -69,6 +70,13 @@ func Assess(c play.Config, res *play.Result, repeat string, confirm judge.Confir
 		return judge.Finish(run)
 	}
 	return judge.Finish(confirm(run, res.History))
+}
+
+func hashOf(res *play.Result) string {
+	if res.HistorySHA256 != "" {
+		return res.HistorySHA256
+	}
+	return res.History.SHA256()
 }
 
 // StoodStill returns run.StoodStill.
