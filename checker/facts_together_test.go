@@ -138,7 +138,7 @@ func TestReadersSeeOneVersion(t *testing.T) {
 		{name: "a writer reads what it likes", want: Pass, history: with(basicHistory(join(held, look(2, "c2", 2, 0), arrive(3, "c2", 2, 0, 0, true), look(4, "c2", 2, 1))...), readersAndWriters)},
 		{name: "a lost update is the graver", want: Violation, kind: LostUpdate, ops: []int{5, 7}, count: 2,
 			history: with(basicHistory(join(held, look(2, "c1", 1, 0), arrive(3, "c2", 2, 0, 0, true), look(4, "c1", 1, 1), arrive(5, "c2", 2, 0, 1, true))...), readersAndWriters)},
-		{name: "permits put no order on writes", want: Unknown, skipped: true, history: with(basicHistory(join(held, arrive(3, "c2", 2, 5, 0, true))...), permits(2))},
+		{name: "permits put no order on writes", want: Unknown, skipped: true, history: with(basicHistory(join(held, arrive(3, "c2", 2, 0, 5, true))...), permits(2))},
 	})
 }
 

@@ -76,7 +76,8 @@ func TestRecordHasTheKnownAnswers(t *testing.T) {
 		// A baseline is not applied, and a named scenario may show more or less than the gate.
 		hasOwnRuns := len(e.Config.Scenarios) > 0 || e.Subtests != ""
 		isComparable := e.Config.Baseline == "" && !hasOwnRuns && e.Missed == ""
-		if hasPassed := exitCode == judge.ExitExpected; isComparable && hasPassed != e.Sound() {
+		hasPassed := exitCode == judge.ExitExpected
+		if isComparable && hasPassed != e.Sound() {
 			t.Errorf("%s has the exit code %d", e.ID(), exitCode)
 		}
 	}
