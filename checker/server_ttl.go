@@ -161,7 +161,9 @@ func (t *ttlChecker) absent(a *facts.Acquisition) {
 		if s.PTTL != -2 { // The grant may rest on this key, such as a hold count.
 			return
 		}
-		last = s
+		if !f.Releasing(a.Client, s.Index) { // otherwise another thread may have sent it
+			last = s
+		}
 	}
 	if last == nil {
 		return

@@ -58,13 +58,19 @@ func (t *Trace) lossesBetween(w window) Evidence {
 		}
 	}
 	var suspect *Fault
-	gained := map[string]int64{} // steps that are each too small may add up
+	// Steps that are each too small may add up, and rates multiply.
+	gained, rates := map[string]float64{}, map[string]float64{}
 	for _, x := range t.faults.During(w.from, w.to) {
 		isPossible, isCertain := t.destroys(x, w)
 		if x.is(clock) && !t.History.Header.Subscribed {
 			for _, node := range x.On {
-				gained[node] += min(x.gain(w.from, w.to), w.gain)
-				isPossible = isPossible || gained[node] >= w.gain
+				gain := float64(x.gain(w.from, w.to))
+				if x.rate > 1 {
+					earlier := max(1, rates[node])
+					gain, rates[node] = gain*earlier, x.rate*earlier
+				}
+				gained[node] += gain
+				isPossible = isPossible || gained[node] >= float64(w.gain)
 			}
 		}
 		switch {
