@@ -8,9 +8,10 @@ import (
 // NamePlaceholder stands for the lock's name in [Spec.DeclaredKeys].
 const NamePlaceholder = "$NAME"
 
-// HasFixedKey reports whether a declared key is the same for every name.
+// HasFixedKey reports whether the lock's key is the same for every name.
 func (s Spec) HasFixedKey() bool {
-	return slices.ContainsFunc(s.DeclaredKeys, func(key string) bool { return !strings.Contains(key, NamePlaceholder) })
+	isFixed := func(key string) bool { return !strings.Contains(key, NamePlaceholder) }
+	return s.IgnoresName || slices.ContainsFunc(s.DeclaredKeys, isFixed)
 }
 
 // DeclaredKeysOf returns the declared keys of the locks with the given names.

@@ -115,6 +115,9 @@ type Spec struct {
 	// for its name. If there are none, the checks infer them from the server trace.
 	DeclaredKeys []string
 
+	// IgnoresName means that the lock was seen to use the same keys under two names.
+	IgnoresName bool `json:",omitempty"`
+
 	// Abilities lists the abilities of the lock's leases: a subset of the Ability constants.
 	Abilities []string
 

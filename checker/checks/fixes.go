@@ -74,8 +74,7 @@ const (
 
 // The changes of design that lift a limit.
 const (
-	FixTraceKeys = "Run it with servers whose keys holdfast traces, and with keys that contain the " +
-		"lock's name."
+	FixTraceKeys    = "Run it with servers whose keys holdfast traces, and keep the token in a string."
 	FixLeavePrimary = "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-" +
 		"master)."
 	FixLeavePrimaryAndMinReplicas = "Make the client leave a replaced primary (with Sentinel, subscribe to +switch-" +

@@ -75,13 +75,13 @@ type Header struct {
 	// Strict means that each command of the run belongs to a known call, because its workload has no threads, no
 	// nesting and no repeated calls. The checks can then demand an exact answer.
 	Strict bool `json:"strict,omitempty"`
-	// Traced means that the world recorded every command on keys that contain a lock's name, so
-	// anything absent from the server trace did not happen. Only the simulator guarantees this.
+	// Traced means that the world recorded every command on a key, so anything absent from the server trace
+	// did not happen. Only the simulator guarantees this.
 	Traced bool `json:"traced,omitempty"`
 	// Subscribed means that the lock used subscriptions and no keys, so that it is held by a
 	// connection. Only the simulator detects this.
 	Subscribed bool `json:"subscribed,omitempty"`
-	// Untraced lists the first ten other keys that clients used.
+	// Untraced lists up to ten keys that the trace omits. Only older histories have any.
 	Untraced []string `json:"untraced,omitempty"`
 	// Requests has, for each client, the times at which it sent something to the servers of a store that has no
 	// trace. Only the runs of a search within bounds have them, and those are not stored.

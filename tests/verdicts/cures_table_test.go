@@ -67,6 +67,8 @@ const (
 	primaryIsReplaced = "topology: sentinel\nclients: 2\nlength: 0.8ttl\nfinal: {heal: false}\n" +
 		"workload: {hold: 0.15ttl, stagger: 0.65ttl, windows: [{to: 0.1ttl, hold: 0.01ttl, rest: 0.6ttl}]}\n" +
 		"nemesis: [{when: {at: 0.05ttl}, cut: {from: [n1], to: [n2, n3, s1, s2, s3]}}]\n"
+	twoSmallJumps = "clients: 2\nlength: 1ttl\nworkload: {hold: 0.25ttl}\nnemesis:\n" +
+		"  - {when: {at: 0.02ttl}, clock: {jump: 0.5ttl}}\n  - {when: {at: 0.03ttl}, clock: {jump: 0.5ttl}}\n"
 	needsReplica = "servers: {min-replicas-to-write: 1, min-replicas-max-lag: 10}\n"
 )
 
@@ -309,6 +311,6 @@ var limitCures = []cure{
 	},
 	{
 		finding: "exclusion: broken", fix: checks.FixTraceKeys,
-		flaw: flawed.KeyWithoutName, scenario: "failover-before-replication",
+		flaw: flawed.TokenInASet, scenario: twoSmallJumps,
 	},
 }

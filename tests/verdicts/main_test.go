@@ -8,6 +8,7 @@
 package verdicts
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,6 +30,7 @@ import (
 const (
 	entryVariable   = "CORPUS_ENTRY"   // the ID of the entry that TestCorpus tests
 	commandVariable = "CORPUS_COMMAND" // be the command holdfast
+	hashVariable    = "CORPUS_HASH"    // give its lock a digest of each name
 )
 
 // root is the module's directory.
@@ -47,6 +49,12 @@ func program() cli.Program {
 	for _, e := range corpus.GoEntries() {
 		if e.ID() == os.Getenv(entryVariable) {
 			e.Config.Name, e.Config.Baseline = "lock", ""
+			if build := e.Config.New; os.Getenv(hashVariable) != "" {
+				e.Config.New = func(env holdfast.Env) (holdfast.Lock, error) {
+					env.Name = fmt.Sprintf("%.8x", sha256.Sum256([]byte(env.Name)))
+					return build(env)
+				}
+			}
 			return cli.Program{Locks: []holdfast.Config{e.Config}}
 		}
 	}

@@ -112,18 +112,23 @@ func readRecord(t *testing.T, e known.Entry) (exitCode int, bugs []string) {
 	text := string(readFile(t, "testdata", recordFile(e)))
 	_, err := fmt.Sscanf(text, "exit code %d", &exitCode)
 	must(t, err)
-	for line := range strings.Lines(text) {
+	return exitCode, bugTitles(text)
+}
+
+func bugTitles(record string) (bugs []string) {
+	for line := range strings.Lines(record) {
 		if title, ok := strings.CutPrefix(line, "bug: "); ok {
 			bugs = append(bugs, strings.TrimSpace(title))
 		}
 	}
-	return exitCode, bugs
+	return bugs
 }
 
 // wholeGate runs the gate for a lock.
-func wholeGate(t *testing.T, e known.Entry) *judge.Report {
+func wholeGate(t *testing.T, e known.Entry, env ...string) *judge.Report {
 	t.Helper()
-	args, env := []string{"gate", "--quiet", "--out=", "--format", "json"}, []string{"GOMAXPROCS=1"}
+	args := []string{"gate", "--quiet", "--out=", "--format", "json"}
+	env = append(env, "GOMAXPROCS=1")
 	if e.Kind == known.GoLock {
 		env = append(env, entryVariable+"="+e.ID())
 	} else {

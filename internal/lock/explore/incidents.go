@@ -54,8 +54,8 @@ func incidents(base *scenarios.Scenario, lock impl.Spec, h *history.History, poi
 	return out
 }
 
-// canHoldTwo reports whether two names give two locks. Commands are traced only if their keys
-// contain the name, and a lock with a fixed key would wait for itself. A manager promises it.
+// canHoldTwo reports whether two names give two locks. A lock with a fixed key would wait for itself, and
+// only a trace shows that it has none. A manager promises it.
 func canHoldTwo(lock impl.Spec, h *history.History) bool {
 	isTraced := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Server != nil })
 	return lock.File == "" && lock.Kind == impl.KindMutex && !lock.HasFixedKey() && (isTraced || lock.IsManager)

@@ -163,7 +163,7 @@ func traceDiffs(t *testing.T, w *World, nameless bool) (differences []string) {
 	defer tr.mu.Unlock()
 	now := time.Now()
 	for id := range tr.stream.Keys {
-		if holds[id] == nil && tr.trace.keys.Traces(id.Name) && !tr.stream.Keys[id].Over(now) {
+		if holds[id] == nil && !tr.stream.Keys[id].Over(now) {
 			differences = append(differences, fmt.Sprintf("%v is not there", id))
 		}
 	}

@@ -184,10 +184,8 @@ func (tr *tracer) isClient(name string) bool {
 }
 
 // Emit implements [redistrace.Source].
-func (tr *tracer) Emit(ev history.Server, at time.Time, traced bool) {
-	if traced {
-		tr.out = append(tr.out, tr.trace.stamp(tr, ev, at))
-	}
+func (tr *tracer) Emit(ev history.Server, at time.Time) {
+	tr.out = append(tr.out, tr.trace.stamp(tr, ev, at))
 }
 
 // unlock releases mu and then delivers the pending events, because the receiver may inject a fault into

@@ -12,11 +12,6 @@ import (
 	"github.com/holdfast-io/holdfast/internal/world/redis/resp"
 )
 
-// traced reports whether the server trace includes a key.
-func (w *World) traced(key string) bool {
-	return slices.ContainsFunc(w.cfg.LockNames, func(name string) bool { return strings.Contains(key, name) }) || slices.Contains(w.cfg.LockKeys, key)
-}
-
 // event is a trace event with the callers of its command. by is nil if callers are not recorded or no
 // client sent the command.
 type event struct {
@@ -38,21 +33,18 @@ func (n *node) traceCalled(s *nodeSession, name string, args []string, reply []b
 	}
 	for _, id := range distinct(n.called) {
 		n.use(id.db)
-		parts, hasParts := n.describeParts(s.client, id.name, n.calls)
-		switch {
-		case hasParts:
-			for _, ev := range parts {
-				add(ev)
-			}
-		case n.world.traced(id.name):
-			ev := n.describe(s.client, id.name)
-			if isScript && n.world.cfg.Contents {
-				ev.ScriptFields = hashfields.Join(hashfields.Named(id.name, n.calls))
-			}
+		events, hasParts := n.describeParts(s.client, id.name, n.calls)
+		for _, ev := range events {
 			add(ev)
-		default:
-			n.world.untraced(s.client, id.name)
 		}
+		if hasParts {
+			continue
+		}
+		ev := n.describe(s.client, id.name)
+		if isScript && n.world.cfg.Contents {
+			ev.ScriptFields = hashfields.Join(hashfields.Named(id.name, n.calls))
+		}
+		add(ev)
 	}
 	n.db = was
 }
@@ -136,26 +128,6 @@ func (w *World) isCounted(key keyID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.counted[key] && !slices.Contains(w.cfg.LockKeys, key.name)
-}
-
-// maxUntraced bounds the list of keys that the trace omits.
-const maxUntraced = 10
-
-// untraced records a key that a client used and that the trace omits.
-func (w *World) untraced(client, key string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if client != "" && len(w.untracedKeys) < maxUntraced && !slices.Contains(w.untracedKeys, key) {
-		w.untracedKeys = append(w.untracedKeys, key)
-	}
-}
-
-// Untraced returns keys that clients used but that the trace omits because they contain no lock's name.
-// It returns at most ten, in order of first use.
-func (w *World) Untraced() []string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.untracedKeys)
 }
 
 // Subscribed reports whether a client has subscribed to a channel.
@@ -242,7 +214,7 @@ func (w *World) drain(queue *[]event) {
 	}
 }
 
-// Leftovers returns the lock keys that still exist, as the final events of a run.
+// Leftovers returns the keys that still exist, as the final events of a run.
 func (w *World) Leftovers() []history.Server {
 	var out []history.Server
 	for _, n := range w.nodes {
@@ -253,7 +225,7 @@ func (w *World) Leftovers() []history.Server {
 	return out
 }
 
-// describeAll returns an event with the pseudo command cmd for each traced key of the node.
+// describeAll returns an event with the pseudo command cmd for each key of the node.
 func (n *node) describeAll(cmd string) []event {
 	n.mu.Lock()
 	defer n.mu.Unlock()

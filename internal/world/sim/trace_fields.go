@@ -18,7 +18,7 @@ func (n *node) noteCall(args []string) {
 	n.calls = append(n.calls, n.callWords[from:])
 }
 
-// describeParts returns an event for each traced part of a hash that these commands have used; see package
+// describeParts returns an event for each part of a hash that these commands have used; see package
 // hashfields. ok is false unless the key is, or was last, a hash of which a field has had a TTL.
 func (n *node) describeParts(client, key string, commands [][]string) (events []history.Server, ok bool) {
 	w := n.world
@@ -36,11 +36,7 @@ func (n *node) describeParts(client, key string, commands [][]string) (events []
 	}
 	parts, ok := w.fields.Parts(h, commands)
 	for _, p := range parts {
-		if w.traced(p.Name) {
-			events = append(events, n.describePart(client, p, h))
-		} else {
-			w.untraced(client, p.Name)
-		}
+		events = append(events, n.describePart(client, p, h))
 	}
 	return events, ok
 }
@@ -79,10 +75,10 @@ func (n *node) traceExpiredFields(key string, fields []string) {
 	}
 }
 
-// describeKey returns the traced events with the pseudo command cmd for a key that exists.
+// describeKey returns the events with the pseudo command cmd for a key that exists.
 func (n *node) describeKey(cmd, key string) (events []event) {
 	described, hasParts := n.describeParts("", key, nil)
-	if !hasParts && n.world.traced(key) {
+	if !hasParts {
 		described = append(described, n.describe("", key))
 	}
 	for _, ev := range described {

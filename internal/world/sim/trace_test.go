@@ -100,17 +100,16 @@ func TestTraceHasWhatIsNotDeclared(t *testing.T) {
 		s.ok("SET", c.Set(s.ctx, "lock", "v", 0).Err())
 		s.ok("FLUSHALL", c.FlushAll(s.ctx).Err())
 		want := []string{
-			`n1 c1 EVAL a-lock "OK" owner=c1#1 value= pttl=-1`,
+			`n1 c1 EVAL else "OK" owner=c1#1 value= pttl=-1`,
+			`n1 c1 EVAL a-lock "OK" owner=c1#2 value= pttl=-1`,
 			`n1 c1 EVAL b-lock "1" owner= value= pttl=-2`,
 			`n1 c1 EVAL a-lock "1" owner= value= pttl=-2`,
-			`n1 c1 SET lock "OK" owner=c1#1 value= pttl=-1`,
+			`n1 c1 SET lock "OK" owner=c1#2 value= pttl=-1`,
+			`n1 c1 FLUSHALL else "OK" owner= value= pttl=-2`,
 			`n1 c1 FLUSHALL lock "OK" owner= value= pttl=-2`,
 		}
 		if got := s.trace(); !slices.Equal(got, want) {
 			t.Errorf("the trace is\n%q, want\n%q", got, want)
-		}
-		if got := s.Untraced(); !slices.Equal(got, []string{"else"}) {
-			t.Errorf("keys that the trace does not show: %q", got)
 		}
 	})
 }

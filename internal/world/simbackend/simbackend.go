@@ -99,7 +99,6 @@ type Nodes interface {
 	Crowded() bool
 	Pending() []string
 	Leftovers() []history.Server
-	Untraced() []string
 	Unsimulated() []string
 	Subscribed() bool
 	Close() error

@@ -3,7 +3,6 @@ package simservers
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
@@ -17,7 +16,6 @@ import (
 // trace is the state of the server trace that is not a node's.
 type trace struct {
 	redistrace.Trace
-	untraced   []string
 	subscribed bool
 	// readSlots is set once a client has sent a CLUSTER command, and asked has the nodes that got any.
 	readSlots bool
@@ -98,18 +96,9 @@ var ownAddress = cluster.SimAddress(ownPort)
 // IsReplica implements [redistrace.Source].
 func (n *node) IsReplica() bool { return n.replica }
 
-// maxUntraced bounds [World.Untraced].
-const maxUntraced = 10
-
 // Emit implements [redistrace.Source].
-func (n *node) Emit(ev history.Server, _ time.Time, traced bool) {
+func (n *node) Emit(ev history.Server, _ time.Time) {
 	w := n.world
-	if !traced {
-		if t := &w.trace; ev.Client != "" && len(t.untraced) < maxUntraced && !slices.Contains(t.untraced, ev.Key) {
-			t.untraced = append(t.untraced, ev.Key)
-		}
-		return
-	}
 	ev.Node, ev.Clock = n.name, n.wall().Sub(w.start).Nanoseconds()
 	var callers []uintptr
 	if x := n.current; x != nil && ev.Client == x.session.peer.Client() {
@@ -297,13 +286,6 @@ func (w *World) Leftovers() []history.Server {
 		}
 	})
 	return nil
-}
-
-// Untraced returns the first keys that clients used and that the trace does not show.
-func (w *World) Untraced() []string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.trace.untraced)
 }
 
 // Subscribed reports whether a client has subscribed to a channel of a node.

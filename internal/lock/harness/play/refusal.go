@@ -40,7 +40,7 @@ func asRefusal(lock impl.Spec, err error) error {
 // refusedAcquires returns the first error if every acquire failed before its deadline, without a command. Some
 // libraries take the TTL with each acquire, and can reject it only there.
 func refusedAcquires(h *history.History) (reason string) {
-	if !h.Header.Traced || len(h.Header.Untraced)+len(h.Header.Unsimulated) > 0 {
+	if !h.Header.Traced || len(h.Header.Unsimulated) > 0 {
 		return ""
 	}
 	deadlines := map[int]*int64{}

@@ -70,10 +70,9 @@ func (p Part) Value() string {
 
 // Tracker remembers how each hash of a run appears. It is safe for concurrent use.
 type Tracker struct {
-	// Traces reports whether the trace includes a name.
-	Traces func(name string) bool
-	// LockKeys are the locks' own keys, whose fields stay together.
-	LockKeys []string
+	// A field with one of LockNames in its name is a lock of its own. LockKeys are the locks' own keys, whose fields
+	// stay together.
+	LockNames, LockKeys []string
 
 	mu      sync.Mutex
 	layouts map[hashID]*layout
@@ -160,13 +159,17 @@ func (t *Tracker) place(l *layout, h Hash, u use) {
 	for _, field := range fresh {
 		isHolder := !slices.Contains(u.claimed, field) && namesHolder(field, h.Values[field])
 		isLease := slices.Contains(u.written, field) && !staysTogether && !isHolder
-		l.isApart[field] = isLease || !t.Traces(h.Key)
+		l.isApart[field] = isLease || t.namesLock(field) && !t.namesLock(h.Key)
 	}
 	for _, field := range u.written {
 		if l.isApart[field] {
 			l.isCounter[field] = slices.Contains(u.counted, field)
 		}
 	}
+}
+
+func (t *Tracker) namesLock(s string) bool {
+	return slices.ContainsFunc(t.LockNames, func(name string) bool { return strings.Contains(s, name) })
 }
 
 // namesHolder reports whether a field's name is more like a token than its value is.

@@ -45,7 +45,7 @@ func TestWhereAFieldAppears(t *testing.T) {
 		for field := range c.values {
 			h.Deadlines[field] = 5
 		}
-		tracker := Tracker{Traces: func(string) bool { return true }}
+		var tracker Tracker
 		if parts, _ := tracker.Parts(h, commandsOf(c.script)); describe(parts) != c.want {
 			t.Errorf("%s: %s, want %s", c.name, describe(parts), c.want)
 		}
@@ -53,7 +53,7 @@ func TestWhereAFieldAppears(t *testing.T) {
 }
 
 func TestAFieldKeepsItsPlace(t *testing.T) {
-	tracker := Tracker{Traces: func(string) bool { return true }}
+	var tracker Tracker
 	both, data := map[string]string{"a": "token-1", "n": "7"}, map[string]string{"n": "7"}
 	leased := map[string]int64{"a": 5}
 	for _, step := range []struct {

@@ -14,7 +14,7 @@ import (
 
 // fields returns the tracker of the hashes whose fields expire.
 func (t *Trace) fields() *hashfields.Tracker {
-	t.trackerOnce.Do(func() { t.tracker.Traces, t.tracker.LockKeys = t.Traces, t.LockKeys })
+	t.trackerOnce.Do(func() { t.tracker.LockNames, t.tracker.LockKeys = t.LockNames, t.LockKeys })
 	return &t.tracker
 }
 
@@ -30,11 +30,9 @@ func (n *Node) emitParts(ev history.Server, at time.Time, id keyspace.ID, k *key
 	}
 	parts, ok := n.trace.fields().Parts(h, commands)
 	for _, p := range parts {
-		switch isListing := ev.Cmd == history.Left || ev.Cmd == history.Promoted; {
-		case !n.trace.Traces(p.Name):
-			n.source.Emit(history.Server{Client: ev.Client, Key: p.Name}, at, false)
-		case len(p.Values) > 0 || !isListing || k == nil:
-			n.source.Emit(n.trace.describePart(ev, at, p, h), at, true)
+		isListing := ev.Cmd == history.Left || ev.Cmd == history.Promoted
+		if len(p.Values) > 0 || !isListing || k == nil {
+			n.source.Emit(n.trace.describePart(ev, at, p, h), at)
 		}
 	}
 	return ok

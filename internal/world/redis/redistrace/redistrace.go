@@ -6,7 +6,6 @@ package redistrace
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -24,7 +23,7 @@ const Subscribe = "HELLO 3\r\nPSUBSCRIBE __keyevent@*__:*\r\nMONITOR\r\n"
 
 // Trace is the state that the nodes of a run share. It is safe for concurrent use.
 type Trace struct {
-	// A key is traced if it contains one of LockNames or is one of LockKeys.
+	// LockNames are the names of the locks, and LockKeys their own keys, if those are known.
 	LockNames, LockKeys []string
 	Topology            cluster.Topology
 	// WriterTimeout is how long a replicated token waits for the stream of the primary to name
@@ -41,25 +40,14 @@ type Trace struct {
 	trackerOnce sync.Once
 }
 
-// Traces reports whether a key belongs to a lock.
-func (t *Trace) Traces(key string) bool {
-	return slices.ContainsFunc(t.LockNames, func(name string) bool { return strings.Contains(key, name) }) || slices.Contains(t.LockKeys, key)
-}
-
-// follows reports whether the trace may include a key or any of its fields.
-func (t *Trace) follows(id keyspace.ID) bool {
-	return t.Traces(id.Name) || t.fields().Knows(id.DB, id.Name)
-}
-
 // Source connects a [Node] to its world.
 type Source interface {
 	// Sender returns the client that sent a command, if any, and whether holdfast itself did.
 	Sender(c keyspace.Command) (client string, own bool)
 	// IsReplica reports whether the node is a replica.
 	IsReplica() bool
-	// Emit receives an event without its node and clock, and the time on the node's clock. It also
-	// receives events for keys that are not traced.
-	Emit(ev history.Server, at time.Time, traced bool)
+	// Emit receives an event without its node and clock, and the time on the node's clock.
+	Emit(ev history.Server, at time.Time)
 }
 
 // Node interprets the stream of one node. It is not safe for concurrent use.
@@ -101,13 +89,9 @@ func (n *Node) emit(
 	if n.emitParts(ev, c.Shown, id, k, calls) {
 		return
 	}
-	if !n.trace.Traces(id.Name) {
-		n.source.Emit(history.Server{Client: client, Key: id.Name}, c.Shown, false)
-		return
-	}
 	ev.Key, ev.PTTL, ev.Contents = n.trace.keyNames.Of(id.DB, id.Name), k.PTTL(c.Shown), n.trace.contents(k)
 	ev.Owner, ev.Value = n.trace.describe(id, k, client)
-	n.source.Emit(ev, c.Shown, true)
+	n.source.Emit(ev, c.Shown)
 }
 
 // emitPseudo reports a key under a pseudo command such as [history.Expired].
@@ -149,12 +133,10 @@ func (n *Node) PromotedInCluster(self redisadmin.Member, keys []string, now time
 	}
 }
 
-// KeyNames returns the names of the traced keys that the node holds.
+// KeyNames returns the names of the keys that the node holds.
 func (n *Node) KeyNames() (names []string) {
 	for id := range n.Keys {
-		if n.trace.follows(id) {
-			names = append(names, id.Name)
-		}
+		names = append(names, id.Name)
 	}
 	return names
 }

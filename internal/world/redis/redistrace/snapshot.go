@@ -30,9 +30,6 @@ func (t *Trace) readDatabase(ctx context.Context, c redisadmin.Conn, db int, fou
 	slices.Sort(names)
 	for _, name := range names {
 		id := keyspace.ID{DB: db, Name: name}
-		if !t.follows(id) {
-			continue
-		}
 		k, err := t.readValue(ctx, c, id)
 		if err == nil {
 			k.Expire, err = readExpiry(ctx, c, name)
@@ -194,9 +191,7 @@ func (n *Node) catchUp(c keyspace.Command) {
 // attribute gives the tokens in these keys a writer, unless they have one.
 func (n *Node) attribute(keys keyspace.Space, ids []keyspace.ID, client string) {
 	for _, id := range ids {
-		if n.trace.Traces(id.Name) {
-			n.trace.describe(id, keys[id], client)
-		}
+		n.trace.describe(id, keys[id], client)
 	}
 }
 

@@ -40,8 +40,8 @@ const (
 	NoHoldCount
 	// CountExpires gives the hold count a shorter TTL than the lock.
 	CountExpires
-	// KeyWithoutName uses a key that does not contain the lock's name.
-	KeyWithoutName
+	// TokenInASet stores its token where the trace does not read it.
+	TokenInASet
 	// SubscribesLate waits for a message without asking again after it has subscribed.
 	SubscribesLate
 	// StaysWithPrimary asks the sentinels for the primary only once.

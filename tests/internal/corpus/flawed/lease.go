@@ -185,6 +185,8 @@ func (h *lease) drop() request {
 		return func(ctx context.Context, node redis.UniversalClient) (int64, error) {
 			return node.Do(ctx, "DELEX", h.keys[0], "IFNE", "").Int64()
 		}
+	case h.flaw == TokenInASet:
+		source = `return redis.call("SREM", KEYS[1], ARGV[1])`
 	case h.flaw == ScriptDeletesAny:
 		source = deleteKey
 	case h.flaw == ReleaseScriptFails:

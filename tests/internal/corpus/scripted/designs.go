@@ -133,6 +133,21 @@ redis.call("HSET", "locks", K, string.format("%.0f:%s", now + ttl, token)) retur
 if owner ~= token or tonumber(ends) < now then return 0 end redis.call("HSET", "locks", K, string.format("%.0f:%s", now + ttl, token)) return 1`,
 	},
 	{
+		name: "one sorted set for all locks",
+		acquire: `if tonumber(redis.call("ZSCORE", "ends", K) or 0) >= now then return 0 end
+redis.call("ZADD", "ends", now + ttl, K) redis.call("HSET", "owners", K, token) return 1`,
+		release: `if redis.call("HGET", "owners", K) ~= token then return 0 end
+redis.call("HDEL", "owners", K) return redis.call("ZREM", "ends", K)`,
+		extend: `local ends = tonumber(redis.call("ZSCORE", "ends", K) or 0)
+if redis.call("HGET", "owners", K) ~= token or ends < now then return 0 end
+redis.call("ZADD", "ends", now + ttl, K) return 1`,
+	},
+	{
+		name: "last holder of any lock",
+		acquire: `if not take() then return 0 end
+redis.call("SET", "last", token, "PX", ttl) redis.call("INCR", "grants") return 1`,
+	},
+	{
 		name:    "registry of all locks",
 		acquire: `if not take() then return 0 end redis.call("SADD", "locks", K) return 1`,
 		release: `if not mine() then return 0 end redis.call("SREM", "locks", K) return redis.call("DEL", K)`,
