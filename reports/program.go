@@ -22,5 +22,12 @@ func AsCalled(text string) string {
 	if program == "holdfast" {
 		return text
 	}
-	return commands.ReplaceAllString(text, "${1}"+strings.ReplaceAll(program, "$", "$$")+"$2$3")
+	parts := []string{text}
+	if strings.HasSuffix(program, " holdfast") { // text may have such a name already, as in "npx holdfast test"
+		parts = strings.Split(text, program)
+	}
+	for i, part := range parts {
+		parts[i] = commands.ReplaceAllString(part, "${1}"+strings.ReplaceAll(program, "$", "$$")+"$2$3")
+	}
+	return strings.Join(parts, program)
 }
