@@ -64,7 +64,8 @@ func TestRecordHasOneFileForEachLock(t *testing.T) {
 	}
 	got, err := fs.Glob(os.DirFS("testdata"), recordDir+"/*/*")
 	must(t, err)
-	if slices.Sort(want); !slices.Equal(slices.Sorted(slices.Values(got)), want) {
+	slices.Sort(want)
+	if !slices.Equal(slices.Sorted(slices.Values(got)), want) {
 		t.Errorf("the record has the files\n%q\nwant\n%q", got, want)
 	}
 }
