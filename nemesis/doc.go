@@ -53,8 +53,9 @@
 //
 // # Writing a fault
 //
-// The What of an [Effect] appears in histories and reports, so it must make sense alone. If Inject fails, it must undo
-// any partial effect, and the run fails. If the error is a cluster.Impossible, the fault is skipped instead.
+// The What of an [Effect] appears in histories and reports, so it must make sense alone. The checks read only its
+// Params. If Inject fails, it must undo any partial effect, and the run fails. If the error is a cluster.Impossible,
+// the fault is skipped instead.
 //
 //   - Parameters are fields with yaml tags, and durations have the type [Span]. The [Scene] resolves selectors.
 //     checkFault in scenarios/targets.go validates the parameters.

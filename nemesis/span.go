@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/holdfast-io/holdfast/core/history"
 )
 
 // Span is a duration that may be expressed in TTLs, so that one scenario works with a TTL of
@@ -22,6 +24,9 @@ func TTLs(x float64) Span { return Span{TTLs: x} }
 func (s Span) Of(ttl time.Duration) time.Duration {
 	return time.Duration(s.TTLs*float64(ttl)).Truncate(time.Microsecond) + s.Fixed
 }
+
+// size returns the span as a history records it.
+func (s Span) size() *history.Size { return &history.Size{TTLs: s.TTLs, Fixed: s.Fixed} }
 
 // IsZero reports whether the span is zero.
 func (s Span) IsZero() bool { return s == Span{} }

@@ -3,6 +3,8 @@ package facts
 import (
 	"slices"
 	"sort"
+
+	"github.com/holdfast-io/holdfast/core/history"
 )
 
 // The trace shows a key after each command, so a command seems to have made every change since the previous event.
@@ -93,6 +95,6 @@ func (f *Facts) isDemoted(node string, index int) bool {
 // earlier expiry again.
 func (f *Facts) rolledBack(node string, from, to int64) bool {
 	return f.Struck(from, to, func(x *Fault) bool {
-		return x.Fault == "kill" && slices.Contains(x.On, node) && x.losesUnsynced()
+		return x.Fault == "kill" && slices.Contains(x.On, node) && x.Keeps == history.SyncedKeys
 	})
 }

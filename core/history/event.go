@@ -270,8 +270,10 @@ type Nemesis struct {
 	// On lists the affected nodes, clients or links.
 	On []string `json:"on,omitempty"`
 	// Deed is what a strike fault does to its command: lose-request, lose-reply, delay-request or
-	// delay-reply. Older histories record it only in What.
+	// delay-reply.
 	Deed string `json:"deed,omitempty"`
+	// Params is set on a start. For an older history, see [Nemesis.Migrated].
+	Params *Params `json:"params,omitempty"`
 	// What describes the fault for humans, such as "2 TTL forward".
 	What string `json:"what,omitempty"`
 	// Why is the trigger that fired.

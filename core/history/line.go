@@ -82,6 +82,9 @@ func (o *object) nemesis(v *Nemesis) {
 		*o = append(*o, ']')
 	}
 	o.textIfAny("deed", v.Deed)
+	if v.Params != nil {
+		o.value("params", v.Params)
+	}
 	o.textIfAny("what", v.What)
 	o.textIfAny("why", v.Why)
 	o.textIfAny("error", v.Error)
@@ -193,6 +196,16 @@ func (o *object) textIfAny(name, v string) {
 	if v != "" {
 		o.text(name, v)
 	}
+}
+
+// value adds a rare member through encoding/json.
+func (o *object) value(name string, v any) {
+	line, err := encodeLine(v)
+	if err != nil {
+		panic(err) // a scenario has only finite numbers
+	}
+	o.key(name)
+	*o = append(*o, line[:len(line)-1]...)
 }
 
 // appendText appends s as a JSON string. Strings that need escaping go through encoding/json.

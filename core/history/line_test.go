@@ -33,6 +33,8 @@ func fill(v reflect.Value, r *rand.Rand) {
 		v.SetInt([]int64{0, 0, -1, 7, 1 << 62}[r.IntN(5)])
 	case reflect.Uint64:
 		v.SetUint([]uint64{0, 1 << 63}[r.IntN(2)])
+	case reflect.Float64:
+		v.SetFloat([]float64{0, -0.3, 1e-9}[r.IntN(3)])
 	case reflect.Bool:
 		v.SetBool(r.IntN(2) == 0)
 	default:

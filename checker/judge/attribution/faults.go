@@ -31,17 +31,15 @@ type Fault struct {
 	until int64
 	// amount is the step of a clock or the length of a delay, or [facts.Never] if the history does not have it.
 	amount int64
-	// rate is the rate of a clock, or 0.
-	rate float64
-	deed cluster.Deed
 }
 
 func (t *Trace) indexFaults() facts.TimeIndex[*Fault] {
 	all := make([]*Fault, len(t.Faults))
 	for i := range t.Faults {
-		x := &Fault{Fault: &t.Faults[i]}
-		x.deed = cluster.Deed(t.History.Events[x.StartIndex].Nemesis.Deed)
-		x.readParameters(t.History.Header.TTL)
+		x := &Fault{Fault: &t.Faults[i], amount: facts.Never}
+		if x.Size != nil {
+			x.amount = int64(nemesis.Span(*x.Size).Of(t.History.Header.TTL))
+		}
 		x.until = t.endOfEffect(x)
 		all[i] = x
 		t.noteLostScripts(x)
@@ -60,17 +58,6 @@ func (t *Trace) noteLostScripts(x *Fault) {
 	}
 }
 
-func (x *Fault) readParameters(ttl time.Duration) {
-	x.amount = facts.Never
-	if ttls, fixed, ok := x.Size(); ok {
-		x.amount = int64(nemesis.Span{TTLs: ttls, Fixed: fixed}.Of(ttl))
-		if x.StepsBack() {
-			x.amount = -x.amount
-		}
-	}
-	x.rate, _ = x.Rate() // 0 stands for an unknown rate
-}
-
 func (x *Fault) is(kinds ...string) bool { return slices.Contains(kinds, x.Fault.Fault) }
 
 func (x *Fault) affects(target string) bool { return slices.Contains(x.On, target) }
@@ -80,17 +67,17 @@ func (x *Fault) changesPrimary() bool { return x.is(failover, history.Promotion,
 
 // breaksConnections reports whether a fault fails requests at once, so that its length does not matter.
 func (x *Fault) breaksConnections() bool {
-	return x.is(kill) || x.changesPrimary() || x.is(cut, partition) && x.Resets()
+	return x.is(kill) || x.changesPrimary() || x.is(cut, partition) && x.Resets
 }
 
 // missesReply reports whether a fault loses or delays the reply to one command.
 func (x *Fault) missesReply() bool {
-	return x.deed == cluster.LoseReply || x.deed == cluster.DelayReply
+	return x.Deed == cluster.LoseReply || x.Deed == cluster.DelayReply
 }
 
 // losesMessage reports whether a fault closes a connection in place of one request or reply.
 func (x *Fault) losesMessage() bool {
-	return x.is(loseReply) || x.deed == cluster.LoseReply || x.deed == cluster.LoseRequest
+	return x.is(loseReply) || x.Deed == cluster.LoseReply || x.Deed == cluster.LoseRequest
 }
 
 // length returns for how long a fault can hold up one request.
@@ -139,7 +126,7 @@ func (t *Trace) struckBy(x *Fault) int64 {
 	key := "" // a script has an event for each of its keys, so only one key counts
 	for _, i := range commands[sort.SearchInts(commands, x.StartIndex):] {
 		s := t.History.Events[i].Server
-		isMatch := want == "COMMAND" || want == strings.TrimSuffix(s.Cmd, "SHA")
+		isMatch := want == "" || want == strings.TrimSuffix(s.Cmd, "SHA")
 		isTrigger := t.timeOf(i) == x.Start // a further key of the script that has started the fault
 		if isMatch && !isTrigger && !facts.IsError(s.Reply) && (key == "" || key == s.Key) {
 			key, remaining = s.Key, remaining-1
@@ -187,11 +174,11 @@ func (t *Trace) wasReset(node string, from, to int64) bool {
 func (x *Fault) gain(from, to int64) int64 {
 	isHealed := x.StopIndex >= 0 && from <= x.Stop && x.Stop <= to
 	switch {
-	case x.rate > 1:
-		return int64((x.rate - 1) * float64(max(0, min(to, x.Stop)-max(from, x.Start))))
-	case x.rate > 0 && isHealed:
-		return int64((1 - x.rate) * float64(x.Stop-x.Start))
-	case x.rate > 0:
+	case x.Rate > 1:
+		return int64((x.Rate - 1) * float64(max(0, min(to, x.Stop)-max(from, x.Start))))
+	case x.Rate > 0 && isHealed:
+		return int64((1 - x.Rate) * float64(x.Stop-x.Start))
+	case x.Rate > 0:
 		return 0
 	case x.amount > 0 && (x.Start >= from || x.amount == facts.Never):
 		return x.amount

@@ -65,9 +65,9 @@ func (t *Trace) lossesBetween(w window) Evidence {
 		if x.is(clock) && !t.History.Header.Subscribed {
 			for _, node := range x.On {
 				gain := float64(x.gain(w.from, w.to))
-				if x.rate > 1 {
+				if x.Rate > 1 {
 					earlier := max(1, rates[node])
-					gain, rates[node] = gain*earlier, x.rate*earlier
+					gain, rates[node] = gain*earlier, x.Rate*earlier
 				}
 				gained[node] += gain
 				isPossible = isPossible || gained[node] >= float64(w.gain)
@@ -108,7 +108,7 @@ func (t *Trace) destroys(x *Fault, w window) (isPossible, isCertain bool) {
 		isDuring := at >= w.from || len(x.On) == 1
 		isTracedPromotion := !t.isBlind() && len(x.On) == 2 && !x.is(migrate)
 		hasNoKeys := isTracedPromotion && len(t.within(t.promotions, x.Start, at+t.Slack())) == 0
-		return isDuring || x.KeepsOldPrimary() || x.is(history.Promotion), hasNoKeys && at >= w.from
+		return isDuring || x.KeepsOldPrimary || x.is(history.Promotion), hasNoKeys && at >= w.from
 	case !x.losesData() || !t.isBlind(): // a trace reports what is lost
 		return false, false
 	}

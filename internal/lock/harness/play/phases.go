@@ -100,7 +100,7 @@ func (r *Run) RecordPromotion(old, promoted string, at int64, delay time.Duratio
 		ID: firstPromotion + int(r.promotions.Add(1)), Fault: history.Promotion, Phase: history.Start, On: []string{old, promoted},
 		What: fmt.Sprintf("%s was promoted by the sentinels in place of %s, and clients were told %v later",
 			promoted, old, delay.Round(10*time.Millisecond)),
-		Why: "elected",
+		Why: "elected", Params: &history.Params{},
 	}
 	stop := history.Nemesis{ID: start.ID, Fault: start.Fault, Phase: history.Stop, On: start.On}
 	r.Recorder.Append(history.Event{T: at, Nemesis: &start})
