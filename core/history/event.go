@@ -269,8 +269,7 @@ type Nemesis struct {
 	Phase string `json:"phase"`
 	// On lists the affected nodes, clients or links.
 	On []string `json:"on,omitempty"`
-	// Deed is what a strike fault does to its command: lose-request, lose-reply, delay-request or
-	// delay-reply.
+	// Deed is what a strike fault does to its command.
 	Deed string `json:"deed,omitempty"`
 	// Params is set on a start. For an older history, see [Nemesis.Migrated].
 	Params *Params `json:"params,omitempty"`

@@ -28,6 +28,14 @@ type Size struct {
 // Of returns the size in nanoseconds.
 func (s Size) Of(ttl time.Duration) float64 { return s.TTLs*float64(ttl) + float64(s.Fixed) }
 
+// The values of [Nemesis.Deed].
+const (
+	LoseRequest  = "lose-request"
+	LoseReply    = "lose-reply"
+	DelayRequest = "delay-request"
+	DelayReply   = "delay-reply"
+)
+
 // Kept names the keys that outlast a fault.
 type Kept string
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/holdfast-io/holdfast/checker/facts"
-	"github.com/holdfast-io/holdfast/core/cluster"
 	"github.com/holdfast-io/holdfast/core/history"
 	"github.com/holdfast-io/holdfast/nemesis"
 )
@@ -72,12 +71,12 @@ func (x *Fault) breaksConnections() bool {
 
 // missesReply reports whether a fault loses or delays the reply to one command.
 func (x *Fault) missesReply() bool {
-	return x.Deed == cluster.LoseReply || x.Deed == cluster.DelayReply
+	return x.Deed == history.LoseReply || x.Deed == history.DelayReply
 }
 
 // losesMessage reports whether a fault closes a connection in place of one request or reply.
 func (x *Fault) losesMessage() bool {
-	return x.is(loseReply) || x.Deed == cluster.LoseReply || x.Deed == cluster.LoseRequest
+	return x.is(loseReply) || x.Deed == history.LoseReply || x.Deed == history.LoseRequest
 }
 
 // length returns for how long a fault can hold up one request.

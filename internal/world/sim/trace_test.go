@@ -25,6 +25,7 @@ func TestTraceNamesOwnersByClient(t *testing.T) {
 			`n1 c1 SET lock "OK" owner=c1#1 value= pttl=2000`,
 			`n1 c2 SET lock "nil" owner=c1#1 value= pttl=1999`,
 			`n1 c1 INCR lock:fence "1" owner= value=1 pttl=-1`,
+			`n1 c1 GET unrelated "nil" owner= value= pttl=-2`,
 			`n1  expired lock "" owner=c1#1 value= pttl=-2`,
 			`n1 c2 HSET lock:h "1" owner=c2#1 value=1 pttl=-1`,
 			`n1 c2 EVAL lock "OK" owner=c2#1 value= pttl=100`,
@@ -43,7 +44,8 @@ func TestLeftoversAreWhatIsStillThere(t *testing.T) {
 		rdb := s.redis("c1", "n1")
 		defer rdb.Close()
 		s.ok("SET", rdb.Set(s.ctx, "lock", "v", 0).Err())
-		s.ok("SET", rdb.Set(s.ctx, "unrelated", "v", 0).Err())
+		s.ok("SET", rdb.Set(s.ctx, "brief", "v", time.Second).Err())
+		time.Sleep(2 * time.Second)
 		left := s.Leftovers()
 		if len(left) != 1 || left[0].Key != "lock" || left[0].Cmd != "left" || left[0].PTTL != -1 {
 			t.Errorf("left over: %+v", left)
