@@ -37,6 +37,15 @@ func TestOnlyABugInAnOrderRulesOutClockPlans(t *testing.T) {
 	}
 }
 
+func TestOnlyTheSelectedPlansAreRun(t *testing.T) {
+	d := newDriver(t.Context(), Search{Selects: func(p plan.Plan) bool { return len(p.Starts) == 2 }}, nil)
+	for workers, want := range map[int]bool{2: true, 3: false} {
+		if got := d.isWorthRunning(plan.Plan{Starts: startTogether(workers)}); got != want {
+			t.Errorf("the plan of %d workers is run: %t, want %t", workers, got, want)
+		}
+	}
+}
+
 // With --fail-on limit, a limit fails the search as a bug does, so it does not matter which of the two a finding is.
 func TestUnprovenLimitMattersOnlyWithoutFencing(t *testing.T) {
 	for _, isFenced := range []bool{false, true} {
