@@ -1,8 +1,8 @@
 // Package verdicts runs the corpus of known answers in three tiers:
 //
 //	no tag       the witnesses of a sample of the locks in Go, the same runs of their twins, and stored histories
-//	integration  every other witness, the short Go tests, and the record: the findings of each lock's whole gate
-//	long         the whole search for every entry
+//	integration  every other witness, the short Go tests, and a sample of the record of each lock's whole gate
+//	long         the whole search for every entry, and the whole record
 //
 // With -update, a search records the witness of each bug that it finds.
 package verdicts

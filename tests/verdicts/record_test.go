@@ -41,6 +41,9 @@ func recordFile(e known.Entry) string {
 	return path.Join(recordDir, string(e.Kind), name+".txt")
 }
 
+// sampling has, for each kind, one in how many gates CI runs. All of them take 50 CPU minutes.
+var sampling = map[known.Kind]uint32{known.Mutant: 3, known.BuiltIn: 5, known.GoLock: 8, known.Adapter: 7}
+
 // TestRecord runs the whole gate for each lock, and compares all of its findings with the record. After a change to a
 // check, a lock or the search, rewrite the record and read its diff:
 //
@@ -50,6 +53,7 @@ func TestRecord(t *testing.T) {
 		if lock, _ := catalogue.Find(e.Lock); lock.Store != "" {
 			needs.LongOnly(t, "each of its hundreds of runs starts real servers")
 		}
+		needs.Sampled(t, sampling[e.Kind])
 		if e.Kind == known.Adapter {
 			needAdapters(t)
 		}
