@@ -41,7 +41,7 @@ func recordFile(e known.Entry) string {
 	return path.Join(recordDir, string(e.Kind), name+".txt")
 }
 
-// sampling has, for each kind, one in how many gates CI runs. All of them take 50 CPU minutes.
+// sampling has, for each kind, one in how many gates CI runs. All of them take over half a CPU hour.
 var sampling = map[known.Kind]uint32{known.Mutant: 3, known.BuiltIn: 5, known.GoLock: 8, known.Adapter: 7}
 
 // TestRecord runs the whole gate for each lock, and compares all of its findings with the record. After a change to a

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"time"
 
 	"github.com/holdfast-io/holdfast/core/cluster"
@@ -17,7 +16,7 @@ const defaultDialBackoff = 100 * time.Millisecond
 type poolUse struct {
 	// busy counts the dials in progress, and the connections that the client has not closed.
 	busy int
-	// failures has the times at which the latest dials have failed.
+	// failures has the times at which the latest dials have failed, in order.
 	failures []time.Time
 	peak     int
 }
@@ -33,7 +32,9 @@ func (w *World) takePlace(cl *client, target string) *poolUse {
 	for _, o := range cl.pools[target] {
 		backoff = max(backoff, o.DialerRetryTimeout)
 	}
-	use.failures = slices.DeleteFunc(use.failures, func(at time.Time) bool { return time.Since(at) > backoff })
+	for len(use.failures) > 0 && time.Since(use.failures[0]) > backoff { // a busy loop leaves thousands
+		use.failures = use.failures[1:]
+	}
 	use.busy++
 	use.peak = max(use.peak, use.busy+len(use.failures))
 	return use
