@@ -38,7 +38,6 @@ func TestTraceFollowsALock(t *testing.T) {
 	release.Eval(ctx, c1, []string{"lock:x"}, "token \"one\"\n")
 	c1.SetNX(ctx, "lock:x", "token three", 30*time.Millisecond)
 	c1.Incr(ctx, "lock:x:fence")
-	c1.Set(ctx, "unrelated", "v", 0)
 	time.Sleep(60 * time.Millisecond)
 	c2.SetNX(ctx, "lock:x", "token four", time.Second)
 	must(t, w.SyncTrace(ctx))
@@ -158,6 +157,8 @@ func traceNamesTheHolder(t *testing.T, on func(*Config)) {
 		"c1 PSETEX lock:p owner=c1#1 reply=OK value=",
 		"c1 MSETNX lock:m owner=c1#2 reply=1 value=",
 		"c1 MSETNX lock:n owner=c1#3 reply=1 value=",
+		"c1 SET mine owner=c1#4 reply=OK value=",
+		"c1 RENAMENX mine owner= reply=1 value=",
 		"c1 RENAMENX lock:r owner=c1#4 reply=1 value=",
 		"c1 RENAMENX lock:r owner=c1#4 reply=0 value=",
 		"c1 RENAMENX lock:p owner=c1#1 reply=0 value=",
