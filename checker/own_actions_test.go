@@ -53,7 +53,8 @@ func TestAnotherThreadsReleaseIsNoPartOfAnAcquire(t *testing.T) {
 
 func TestAnotherThreadsAttemptRenewsNoLongKey(t *testing.T) {
 	h := insim(basicHistory(invoke(0.9, "c1", history.Acquire, 1), server(1, "n1", "c1", "EVAL", "c1#1", 10.9),
-		ok(1.1, "c1", history.Acquire, 1), server(3, "n1", "c1", "EVAL", "c1#1", 8.9), note(20, "c1", history.Worked, 1)))
+		ok(1.1, "c1", history.Acquire, 1), server(3, "n1", "c1", "EVAL", "c1#1", 8.9),
+		note(20, "c1", history.Worked, 1)))
 	if a := gathered(h).Acquisitions[0]; a.LeaseEnd > ns(11) {
 		t.Errorf("the lease is guaranteed until %d ns, with the renewals %v", a.LeaseEnd, a.Renewals)
 	}
